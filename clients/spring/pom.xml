@@ -131,7 +131,7 @@
         <executions>
           <execution>
             <id>default-testCompile</id>
-            <!-- The tests start daemons with three classes of the daemon's tests. Depending on that module would put the daemon's libraries beside Spring's. -->
+            <!-- The tests start daemons with some classes of the daemon's tests. Depending on that module would put the daemon's libraries beside Spring's. -->
             <configuration>
               <compileSourceRoots>
                 <root>${project.basedir}/src/test/java</root>
@@ -142,6 +142,9 @@
                 <include>io/ringdaemon/FreePorts.java</include>
                 <include>io/ringdaemon/daemon/harness/Cluster.java</include>
                 <include>io/ringdaemon/daemon/harness/DaemonProcess.java</include>
+                <include>io/ringdaemon/daemon/harness/DaemonLog.java</include>
+                <include>io/ringdaemon/daemon/harness/Life.java</include>
+                <include>io/ringdaemon/daemon/harness/Refusals.java</include>
               </testIncludes>
             </configuration>
           </execution>

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * classes that run side by side in one JVM count each other's time.
  */
 public final class Costs implements BeforeAllCallback {
-  /** Shorter than the life of any JVM that runs a command. */
-  private static final long SAMPLE_MILLIS = 200;
+  /** A JVM that ends sooner can be missed. Looking more often would slow the tests down. */
+  private static final long SAMPLE_MILLIS = 500;
 
   private static final double TICKS_PER_SECOND = 100;
 

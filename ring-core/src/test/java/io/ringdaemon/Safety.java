@@ -6,6 +6,10 @@ public final class Safety {
 
   /** Not an {@link AssertionError}, because {@link Stalls} and Awaitility repeat after those. */
   public static final class Violation extends Error {
+    public Violation(String message) {
+      super(message);
+    }
+
     Violation(AssertionError cause) {
       super(cause.getMessage(), cause);
     }

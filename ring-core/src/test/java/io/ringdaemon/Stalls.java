@@ -66,6 +66,11 @@ public final class Stalls implements AutoCloseable {
         try {
           return attempt.call();
         } catch (AssertionError failure) {
+          for (Throwable atClose : failure.getSuppressed()) {
+            if (atClose instanceof Safety.Violation violation) {
+              throw violation;
+            }
+          }
           Duration stall = stalls.longestSince(began);
           String report =
               "attempt %d failed with a stall of %d ms (%d ms excuse it): %s"

@@ -20,7 +20,8 @@ class StallsTest {
 
   @Test
   void anAttemptThatFailsDuringAStallIsRepeated() {
-    Stalls.repeatIfStalled(Duration.ofMillis(200), 
+    Stalls.repeatIfStalled(
+        Duration.ofMillis(200),
         () -> {
           if (++attempts == 1) {
             stall();
@@ -38,7 +39,8 @@ class StallsTest {
           stall();
           fail("lost");
         };
-    assertThatThrownBy(() -> Stalls.repeatIfStalled(Duration.ofMillis(200), attempt)).hasMessageEndingWith("lost");
+    assertThatThrownBy(() -> Stalls.repeatIfStalled(Duration.ofMillis(200), attempt))
+        .hasMessageEndingWith("lost");
     assertThat(attempts).isEqualTo(Stalls.MAX_ATTEMPTS);
   }
 

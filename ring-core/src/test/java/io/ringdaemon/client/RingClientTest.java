@@ -59,7 +59,8 @@ class RingClientTest {
 
   /** The client waits 2 s for a response. After a longer stall, its next request is answered. */
   private Call follow(TestDaemon from, String hash, String self) {
-    return Stalls.callAgainIfStalled(Duration.ofSeconds(1), 
+    return Stalls.callAgainIfStalled(
+        Duration.ofSeconds(1),
         () -> {
           Call call = from.next("GET");
           try {
@@ -91,7 +92,8 @@ class RingClientTest {
   @Tag("slow")
   void aClientAsksEveryFewSecondsHoweverLongItsDaemonsFail() throws Exception {
     for (int round = 0; round < 8; round++) {
-      Stalls.repeatIfStalled(Duration.ofSeconds(1), 
+      Stalls.repeatIfStalled(
+          Duration.ofSeconds(1),
           () -> {
             long began = System.nanoTime();
             daemon.next("GET").hangUp();
@@ -109,7 +111,8 @@ class RingClientTest {
     for (int round = 0; round < 5; round++) {
       follow(daemon, "v" + round, "a").hangUp();
     }
-    Stalls.repeatIfStalled(Duration.ofMillis(500), 
+    Stalls.repeatIfStalled(
+        Duration.ofMillis(500),
         () -> {
           long began = System.nanoTime();
           Call call = follow(daemon, "v" + began, "a");
@@ -186,7 +189,8 @@ class RingClientTest {
     follow(daemon, "v1", "a").hangUp();
     daemon.next("GET").hangUp();
     Call call = follow(second, "v2", "b");
-    Stalls.repeatIfStalled(Duration.ofSeconds(1), 
+    Stalls.repeatIfStalled(
+        Duration.ofSeconds(1),
         () -> {
           Call hanging = null;
           while (hanging == null) {
@@ -341,7 +345,8 @@ class RingClientTest {
   void aLostRequestForTheLeaseIsRepeatedSoon() throws Exception {
     follow(daemon, "v1", "a");
     try (LeaderLease lease = client.lead()) {
-      Stalls.repeatIfStalled(Duration.ofSeconds(1), 
+      Stalls.repeatIfStalled(
+          Duration.ofSeconds(1),
           () -> {
             Call lost = daemon.next("POST");
             lost.hangUp();

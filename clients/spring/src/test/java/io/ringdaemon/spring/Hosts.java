@@ -36,16 +36,7 @@ final class Hosts {
           i == 0
               ? init + "--hosts=" + hosts
               : "\"$0\" init --print-token --dir=host-0 | " + init + "--join");
-      String config = "--config.file=" + folder.resolve(name).resolve("ring-daemon.yaml");
-      DaemonProcess node =
-          new DaemonProcess(
-              name,
-              ports + count + i,
-              ports + i,
-              folder,
-              List.of(),
-              usual -> List.of(usual.get(0), "run", config));
-      cluster.nodes.add(node);
+      DaemonProcess node = cluster.addConfigured(name, ports + count + i, ports + i, List.of());
       cluster.until(SOON, name + " answers", () -> node.status("/api/v1/members") == 200);
     }
   }

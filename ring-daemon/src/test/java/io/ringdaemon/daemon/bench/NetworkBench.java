@@ -58,7 +58,7 @@ final class NetworkBench {
         long start = System.nanoTime();
         origin.readOnly(origin.name, on);
         for (DaemonProcess node : cluster.nodes) {
-          cluster.until(
+          cluster.measure(
               FiveHosts.LIMIT, "all show it", () -> FiveHosts.shows(node.ring(), origin.name, on));
         }
         known[i] = millisSince(start);

@@ -1,14 +1,28 @@
 package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.console.Ticker;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import picocli.CommandLine;
 
 /** What a command printed and how it ended. */
 public record Outcome(int code, String out, String err) {
   public static Outcome of(String... args) {
     return of(Ticker.SYSTEM, args);
+  }
+
+  /** Replaces the JVM's standard input meanwhile. */
+  public static Outcome withInput(String input, String... args) {
+    InputStream original = System.in;
+    System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
+    try {
+      return of(args);
+    } finally {
+      System.setIn(original);
+    }
   }
 
   public static Outcome of(Ticker ticker, String... args) {

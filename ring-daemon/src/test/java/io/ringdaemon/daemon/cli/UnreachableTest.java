@@ -1,6 +1,5 @@
 package io.ringdaemon.daemon.cli;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
@@ -14,6 +13,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -147,6 +147,7 @@ class UnreachableTest {
     String[] words =
         Stream.concat(command.stream(), Stream.of("--url=" + url)).toArray(String[]::new);
 
-    Stalls.repeatIfStalled(Duration.ofSeconds(1), () -> assertThat(Outcome.of(words)).isEqualTo(expected));
+    Stalls.repeatIfStalled(
+        Duration.ofSeconds(1), () -> assertThat(Outcome.of(words)).isEqualTo(expected));
   }
 }

@@ -131,7 +131,8 @@ class DaemonConnectionTest {
     String empty = HEAD.replace("200 OK", "204 No Content") + "\r\n";
     // It is kept for some seconds only, which a busy machine can miss.
     DaemonClient client = serving(empty, empty);
-    Stalls.repeatIfStalled(Duration.ofSeconds(1), 
+    Stalls.repeatIfStalled(
+        Duration.ofSeconds(1),
         () -> {
           assertThat(client.get("/x").ok()).isTrue();
           assertThat(client.get("/x").ok()).isTrue();

@@ -1,6 +1,5 @@
 package io.ringdaemon.daemon.console;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.Stalls;
@@ -25,6 +24,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -113,7 +113,8 @@ class HttpsCommandTest {
 
   /** A command waits 1.5 s for each step of a handshake, and a busy machine can take longer. */
   private static Outcome answered(String... words) {
-    return Stalls.callAgainIfStalled(Duration.ofMillis(500), 
+    return Stalls.callAgainIfStalled(
+        Duration.ofMillis(500),
         () -> {
           Outcome outcome = Outcome.of(words);
           assertThat(outcome.err()).doesNotContain("No answer from");

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.process.ProcessGroup;
@@ -70,7 +71,7 @@ class AlarmsIT {
     assumeTrue(
         ProcessGroup.find("promtool", System.getenv("PATH")).isPresent(),
         "no promtool here: apt-get install prometheus");
-    try (Cluster daemons = Cluster.of(1, folder, "--set=quick_failover=true");
+    try (Cluster daemons = EmbeddedDaemon.cluster(1, folder, "--set=quick_failover=true");
         Programs started = new Programs(daemons, folder)) {
       cluster = daemons;
       programs = started;
@@ -103,10 +104,10 @@ class AlarmsIT {
       cluster.until(
           SOON, "the election is down", () -> node.page("/api/v1/health").contains("have crashed"));
       assertAlertsFire(node.page("/metrics"));
-      assertThat(programs.run(node, "ring-daemon elections"))
+      assertThat(Commands.run(node, "elections"))
           .containsPattern("killed-election +down")
           .containsPattern("deployed-election +idle");
-      String status = programs.run(node, "ring-daemon status");
+      String status = Commands.run(node, "status");
       assertThat(status).startsWith("1 ").contains(ALERTS.keySet()).doesNotContain("deployed");
       for (String remedy :
           List.of(

@@ -46,8 +46,6 @@ class ApplicationsIT {
   private static final Duration SOON = Duration.ofMinutes(3);
   private static final int KEYS = 3_000;
   private static final int JOBS = 40;
-  private static final String AS_OPERATOR =
-      "RING_DAEMON_TOKEN_FILE=host-0/operator.token ring-daemon ";
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -70,7 +68,7 @@ class ApplicationsIT {
     }
 
     Cache start() throws IOException {
-      process = startOn(node, program + " " + port);
+      process = programs.startAsWorker(node, program + " " + port);
       return this;
     }
 
@@ -168,33 +166,7 @@ class ApplicationsIT {
     folder = shared;
     cluster = new Cluster(folder);
     programs = new Programs(cluster, folder);
-    int ports = FreePorts.run(6);
-    String hosts =
-        "--hosts=127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(ports, ports + 1, ports + 2);
-    for (int i = 0; i < 3; i++) {
-      String name = "host-" + i;
-      Path dir = folder.resolve(name);
-      String init =
-          "ring-daemon init --dir=%s --node-name=%s --address=127.0.0.1:%d --http-port=%d "
-              .formatted(dir, name, ports + i, ports + 3 + i);
-      String line =
-          i == 0
-              ? init + hosts
-              : "ring-daemon init --print-token --dir=host-0 | " + init + "--join";
-      assertThat(programs.result(programs.start(ports + 3 + i, line))).startsWith("0 ");
-      DaemonProcess node =
-          new DaemonProcess(
-              name,
-              ports + 3 + i,
-              ports + i,
-              folder,
-              List.of(),
-              usual ->
-                  List.of(usual.get(0), "run", "--config.file=" + dir.resolve("ring-daemon.yaml")));
-      cluster.nodes.add(node);
-      cluster.until(SOON, name + " answers", () -> node.status("/api/v1/members") == 200);
-    }
-    cluster.settled(cluster.nodes, SOON);
+    Commands.initThreeHosts(cluster, "", Commands.PATIENT);
   }
 
   @BeforeEach
@@ -210,14 +182,6 @@ class ApplicationsIT {
   @AfterAll
   void stopHosts() {
     cluster.close();
-  }
-
-  /** Runs {@code command} in place of its shell, with the worker's token of the host. */
-  private Process startOn(DaemonProcess node, String command) throws IOException {
-    return programs.start(
-        node,
-        "export RING_DAEMON_TOKEN_FILE=%s/worker.token PYTHONPATH='%s' PYTHONDONTWRITEBYTECODE=1; exec %s"
-            .formatted(node.name, Programs.ROOT.resolve("clients/python"), command));
   }
 
   private static String example(String name) {
@@ -294,13 +258,13 @@ class ApplicationsIT {
           .isEqualTo(atFirst);
     }
 
-    assertThat(programs.result(programs.start(cluster.nodes.get(0), AS_OPERATOR + "drain")))
-        .startsWith("0 ");
+    DaemonProcess first = cluster.nodes.get(0);
+    assertThat(Commands.run(first, Commands.asOperator(first, "drain"))).startsWith("0 ");
     for (Cache drained : caches.subList(0, 2)) {
       assertThat(drained.keys()).as("keys that are left when drain has returned").isEmpty();
     }
     awaitTwoCopies(caches.subList(2, 6), "on the hosts that aren't drained");
-    programs.run(cluster.nodes.get(0), AS_OPERATOR + "drain --undo");
+    Commands.run(first, Commands.asOperator(first, "drain --undo"));
     cluster.until(
         SOON, "the keys are back", () -> awaitTwoCopies(caches, "after the drain").equals(atFirst));
 
@@ -393,7 +357,7 @@ class ApplicationsIT {
           SOON,
           "the other workers are known",
           () -> workers.isEmpty() || serving(node, "workers").size() == workers.size());
-      workers.add(startOn(node, "python3 " + example("workers.py")));
+      workers.add(programs.startAsWorker(node, "python3 " + example("workers.py")));
     }
     cluster.until(
         SOON,
@@ -414,7 +378,7 @@ class ApplicationsIT {
     String line =
         "ring-daemon register web --id='<a> b' --port=%1$d --label=version=7 -- sh -c 'echo \"$RING $INSTANCE_ID\"; while [ ! -e open ]; do sleep 0.1; done; exec python3 -m http.server -b 127.0.0.1 %1$d'"
             .formatted(port);
-    Process killed = startOn(here, line);
+    Process killed = programs.startAsWorker(here, line);
     cluster.until(SOON, "it runs", () -> programs.output(killed).contains("web <a> b"));
     cluster.until(SOON, "it is JOINING", () -> there.page("/api/v1/rings/web").contains("JOINING"));
 
@@ -423,17 +387,21 @@ class ApplicationsIT {
     cluster.until(SOON, "lookups work", () -> here.status("/owner?ring=web&key=k") == 200);
     assertThat(there.status("/owner?ring=web&key=k")).isEqualTo(503);
     assertThat(there.page("/web/ring")).contains("&lt;a&gt; b", "version=7");
-    assertThat(programs.run(there, "ring-daemon ring web --template=nginx"))
-        .contains("127.0.0.1:" + port);
+    assertThat(Commands.run(there, "ring web --template=nginx")).contains("127.0.0.1:" + port);
     assertThat(
             programs.result(
-                startOn(there, "ring-daemon register web --id='<a> b' --ttl=1s -- true")))
+                programs.startAsWorker(
+                    there, "ring-daemon register web --id='<a> b' --ttl=1s -- true")))
         .startsWith("1 ")
         .contains("belongs to another process, at 127.0.0.1:" + port + " on host-0");
-    assertThat(programs.result(startOn(there, "ring-daemon register web --weight=33 -- true")))
+    assertThat(
+            programs.result(
+                programs.startAsWorker(there, "ring-daemon register web --weight=33 -- true")))
         .startsWith("2 ")
         .contains("from 1 to 32");
-    assertThat(programs.result(startOn(there, "ring-daemon register other -- sh -c 'exit 7'")))
+    assertThat(
+            programs.result(
+                programs.startAsWorker(there, "ring-daemon register other -- sh -c 'exit 7'")))
         .startsWith("7 ");
 
     List<ProcessHandle> children = killed.descendants().toList();
@@ -442,7 +410,7 @@ class ApplicationsIT {
     cluster.until(
         SOON, "its program ends", () -> children.stream().noneMatch(ProcessHandle::isAlive));
 
-    Process stopped = startOn(here, line);
+    Process stopped = programs.startAsWorker(here, line);
     cluster.until(SOON, "its successor serves", () -> serving(there, "web").size() == 1);
     stopped.destroy();
     assertThat(programs.result(stopped)).startsWith("143 ").contains("is LEAVING in the ring web");

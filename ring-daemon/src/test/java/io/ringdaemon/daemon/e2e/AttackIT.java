@@ -67,7 +67,7 @@ class AttackIT {
   }
 
   @AfterEach
-  void recovers() {
+  void recovers() throws Exception {
     recovers(cluster);
   }
 
@@ -80,14 +80,13 @@ class AttackIT {
     }
   }
 
-  private static void recovers(Cluster pair) {
+  private static void recovers(Cluster pair) throws Exception {
     DaemonProcess one = pair.nodes.get(0);
     DaemonProcess other = pair.nodes.get(1);
     pair.until(RECOVERY, "/live is 200", () -> one.status("/live") == 200);
     pair.until(RECOVERY, "a leader that both name", () -> Cluster.agreedLeader(pair.nodes) != null);
     for (boolean on : new boolean[] {true, false}) {
-      pair.until(
-          RECOVERY, "the attacked one carries out a change", () -> one.readOnly("ring-2", on));
+      one.readOnly("ring-2", on);
       pair.until(RECOVERY, "the other one shows it", () -> shows(other, on));
     }
   }
@@ -195,7 +194,7 @@ class AttackIT {
       pair.until(START, "the member is in", () -> member.sees(one));
       messages.send(member, one);
       // The loop answers later questions.
-      pair.until(RECOVERY, "the loop answers", () -> one.readOnly("ring-2", true));
+      one.readOnly("ring-2", true);
     }
   }
 
@@ -327,7 +326,7 @@ class AttackIT {
             .formatted(index(attacked, "default"));
     String requests = "GET" + poll + ("HEAD" + poll).repeat(10);
     List<Socket> polls = connections(1_500, attacked.httpPort, ascii(requests));
-    cluster.until(RECOVERY, "the change is made", () -> attacked.readOnly("ring-2", false));
+    attacked.readOnly("ring-2", false);
     close(attacked, cluster, polls);
   }
 }

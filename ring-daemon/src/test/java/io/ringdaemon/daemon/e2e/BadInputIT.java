@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -177,7 +178,7 @@ class BadInputIT {
   @Test
   void withUnreachableSeedsItIsReadyButLeadsOnlyOnceAnotherNodeHasCome() throws Exception {
     int seed = DaemonProcess.freePort();
-    try (Cluster cluster = new Cluster(folder)) {
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       DaemonProcess node =
           cluster.add("one", DaemonProcess.freePort(), List.of("--join=127.0.0.1:" + seed));
       cluster.until(START, "ready", () -> node.status("/ready") == 200);
@@ -210,7 +211,7 @@ class BadInputIT {
   @Test
   void withoutAUsableDataDirectoryItRunsOnDoesNotLeadAndSaysSo() throws Exception {
     Path file = Files.writeString(folder.resolve("file"), "in the way");
-    try (Cluster cluster = new Cluster(folder)) {
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       DaemonProcess broken =
           cluster.add(
               "broken", DaemonProcess.freePort(), List.of("--data-dir=" + file.resolve("data")));

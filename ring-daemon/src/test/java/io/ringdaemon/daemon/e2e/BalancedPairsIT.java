@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.process.ProcessGroup;
@@ -162,14 +163,16 @@ class BalancedPairsIT {
     int front = DaemonProcess.freePort();
     String config =
         Docs.block("prometheus-ha.md", "haproxy").replace("127.0.0.1:9200", "127.0.0.1:" + front);
-    try (Cluster cluster = new Cluster(folder)) {
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       int seed = DaemonProcess.freePort();
       for (int i = 0; i < 3; i++) {
         int proxy = DaemonProcess.freePort();
         List<String> options = new ArrayList<>(options(proxy));
         options.add("--join=127.0.0.1:" + seed);
         DaemonProcess node =
-            cluster.add("ring-" + i, i == 0 ? seed : DaemonProcess.freePort(), options);
+            i == 1
+                ? cluster.addProcess("ring-1", DaemonProcess.freePort(), options)
+                : cluster.add("ring-" + i, i == 0 ? seed : DaemonProcess.freePort(), options);
         String host = "10.0.0." + (5 + i);
         config =
             config
@@ -213,7 +216,7 @@ class BalancedPairsIT {
   @Test
   void eachSideOfAPartitionElectsAndAfterwardsOneReplicaRemains() throws Exception {
     int[] gossip = {DaemonProcess.freePort(), DaemonProcess.freePort()};
-    try (Cluster cluster = new Cluster(folder);
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder);
         TcpProxy first = new TcpProxy(gossip[0]);
         TcpProxy second = new TcpProxy(gossip[1])) {
       List<TcpProxy> lines = List.of(first, second);

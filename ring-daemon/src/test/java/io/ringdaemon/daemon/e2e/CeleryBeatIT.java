@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ class CeleryBeatIT {
             .filter(it -> it.contains(" beat"))
             .findFirst()
             .orElseThrow();
-    try (Cluster daemons = Cluster.of(1, folder);
+    try (Cluster daemons = EmbeddedDaemon.cluster(1, folder);
         Programs started = new Programs(daemons, folder)) {
       cluster = daemons;
       programs = started;

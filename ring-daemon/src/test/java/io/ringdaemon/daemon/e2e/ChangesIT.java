@@ -65,20 +65,14 @@ class ChangesIT {
   }
 
   /** A machine under load may answer late; a retry under the same key repeats nothing. */
-  private static void untilDone(DaemonProcess through, String id, boolean on) {
+  private static void untilDone(DaemonProcess through, String id, boolean on) throws Exception {
     untilDone(through, id, on, UUID.randomUUID().toString());
   }
 
-  private static void untilDone(DaemonProcess through, String id, boolean on, String key) {
-    cluster.until(
-        START,
-        "the change is done",
-        () -> {
-          var answer = through.ask(readOnlyRequest(through, id, on).header("Idempotency-Key", key));
-          int status = answer.map(HttpResponse::statusCode).orElse(504);
-          assertThat(status).isIn(204, 504);
-          return status == 204;
-        });
+  private static void untilDone(DaemonProcess through, String id, boolean on, String key)
+      throws Exception {
+    var answer = through.decided(readOnlyRequest(through, id, on).header("Idempotency-Key", key));
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(204);
   }
 
   /** How many changes each node has carried out. */
@@ -174,7 +168,8 @@ class ChangesIT {
 
   @Test
   void changesBasedOnWhatWasReadOverwriteNothingAndAStaleOneIsTold() throws Exception {
-    Map<String, Boolean> expected = Stalls.callAgainIfStalled(Duration.ofSeconds(1), this::flipAll);
+    Map<String, Boolean> expected =
+        Stalls.callAgainIfStalled(Duration.ofMillis(500), this::flipAll);
     for (DaemonProcess node : cluster.nodes) {
       for (Map.Entry<String, Boolean> one : expected.entrySet()) {
         cluster.until(

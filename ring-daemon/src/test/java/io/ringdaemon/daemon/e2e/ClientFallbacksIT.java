@@ -3,7 +3,6 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
-import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -81,11 +80,7 @@ class ClientFallbacksIT {
       """;
 
   @Test
-  void theirWorkOutlivesTheirDaemonAndIsHandedOverWithoutIt(@TempDir Path folder) {
-    Stalls.repeatIfStalled(Duration.ofSeconds(1), () -> attempt(Files.createTempDirectory(folder, "attempt")));
-  }
-
-  private static void attempt(Path folder) throws Exception {
+  void theirWorkOutlivesTheirDaemonAndIsHandedOverWithoutIt(@TempDir Path folder) throws Exception {
     try (Cluster cluster = new Cluster(folder);
         Programs programs = new Programs(cluster, folder)) {
       startDaemons(cluster, folder);
@@ -101,7 +96,7 @@ class ClientFallbacksIT {
       List<Process> next = start(programs, leader);
 
       own.signal("STOP");
-      assertThat(programs.run(standIn, "ring-daemon drain")).contains("is drained");
+      assertThat(Commands.run(standIn, "drain")).contains("is drained");
       cluster.always(BEYOND_THE_LEASE, "no task stops", () -> all(programs, first, works));
       assertThat(all(programs, first, log -> fallbacksInUse(log) == 2)).as(cluster.logs()).isTrue();
 

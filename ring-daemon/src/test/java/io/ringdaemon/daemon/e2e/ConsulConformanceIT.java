@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.store.consul.ConsulServer;
@@ -198,7 +199,7 @@ class ConsulConformanceIT {
   @Test
   void answersLikeConsul() throws Exception {
     try (ConsulServer consul = ConsulServer.start(folder);
-        Cluster cluster = Cluster.of(1, folder, "--set=locks.enabled=true")) {
+        Cluster cluster = EmbeddedDaemon.cluster(1, folder, "--set=locks.enabled=true")) {
       DaemonProcess daemon = cluster.nodes.get(0);
       cluster.settled(cluster.nodes, Duration.ofMinutes(2));
       List<String> expected = answers("http://" + consul.endpoint(), "test");

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.nio.file.Path;
@@ -22,22 +23,15 @@ class DiscoveryIT {
 
   @Test
   void everyRingInGossipIsShown() throws Exception {
-    try (Cluster cluster = new Cluster(folder)) {
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       int seed = DaemonProcess.freePort();
-      for (int i = 0; i < 2; i++) {
-        cluster.add(
-            "store-" + i,
-            i == 0 ? seed : DaemonProcess.freePort(),
-            List.of("--join=127.0.0.1:" + seed, "--set=partition_rings.orders={}"));
-      }
+      String join = "--join=127.0.0.1:" + seed;
+      List<String> options = List.of(join, "--set=partition_rings.orders={}");
+      cluster.add("store-0", seed, options);
+      cluster.addProcess("store-1", DaemonProcess.freePort(), options);
       DaemonProcess observer =
-          new DaemonProcess(
-              "observer",
-              DaemonProcess.freePort(),
-              DaemonProcess.freePort(),
-              folder,
-              List.of("--join=127.0.0.1:" + seed, "--set=discover_rings=true"));
-      cluster.nodes.add(observer);
+          cluster.add(
+              "observer", DaemonProcess.freePort(), List.of(join, "--set=discover_rings=true"));
 
       cluster.until(
           START,

@@ -3,7 +3,10 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringdaemon.Repeats;
+import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.Hosts;
+import io.ringdaemon.daemon.harness.Refusals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -158,7 +161,7 @@ class DocumentedCommandsIT {
       }
 
       daemons.get(1).stop();
-      await("ring-2 is down", () -> health(hosts, 1).contains("ring-2 is down"));
+      await("ring-2 is down", () -> get(hosts, 1, "health").contains("ring-2 is down"));
       for (String command : commands) {
         if (FORGETS.matcher(command).find()) {
           succeeds(hosts, command);
@@ -170,6 +173,7 @@ class DocumentedCommandsIT {
     } finally {
       running.forEach(Running::stop);
     }
+    running.forEach(it -> DaemonLog.assertNoException(it.output()));
   }
 
   private static boolean matches(String command, Pattern... patterns) {
@@ -221,7 +225,7 @@ class DocumentedCommandsIT {
       int asked = host;
       await(
           "ring-" + host + " follows a leader",
-          () -> health(hosts, asked).contains("\"verdict\":\"Healthy. ring-"));
+          () -> get(hosts, asked, "health").contains("\"verdict\":\"Healthy. ring-"));
     }
     return daemons;
   }
@@ -232,14 +236,14 @@ class DocumentedCommandsIT {
     for (String command : List.of("register accounts", "work meters", "job billing")) {
       start(hosts, 3, folder.resolve("commands"), "exec ring-daemon " + command + " -- sleep 900");
     }
-    succeeds(hosts, "ring-daemon owners accounts key");
-    succeeds(hosts, "curl -fs http://127.0.0.1:7980/api/v1/pools/meters/items/1 | grep held");
-    succeeds(hosts, "ring-daemon jobs billing | grep running");
+    await("it serves", () -> get(hosts, 1, "rings/accounts/owners?key=k").contains("ACTIVE"));
+    await("it works", () -> get(hosts, 1, "pools/meters/items/1").contains("held"));
+    await("it runs", () -> get(hosts, 1, "jobs/billing").contains("running"));
   }
 
-  /** What the daemon of a host says of its rings; empty if it doesn't answer. */
-  private static String health(Hosts hosts, int host) throws Exception {
-    String ask = "curl -s http://127.0.0.1:7980/api/v1/health || true";
+  /** Empty if the daemon of that host doesn't answer. */
+  private static String get(Hosts hosts, int host, String path) throws Exception {
+    String ask = "curl -s 'http://127.0.0.1:7980/api/v1/" + path + "' || true";
     return hosts.ask(host, "sh", "-c", ask);
   }
 
@@ -271,16 +275,19 @@ class DocumentedCommandsIT {
     return home;
   }
 
-  /** Runs a command on the first host, again if the answer is "no" at first. */
+  /** Runs a command on the first host. */
   private void succeeds(Hosts hosts, String command) throws Exception {
-    await(
-        command,
-        () -> {
-          Running once = start(hosts, 1, folder.resolve("commands"), command);
-          return once.process().waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)
-              && once.process().exitValue() == 0
-              && !ERROR.matcher(once.printed()).find();
-        });
+    assertThat(Repeats.whileRefused(Refusals.UNDECIDED, () -> result(hosts, command)))
+        .as(command)
+        .startsWith("0 ")
+        .doesNotContainPattern(ERROR);
+  }
+
+  /** The exit code, a space, and the output. */
+  private String result(Hosts hosts, String command) throws Exception {
+    Running once = start(hosts, 1, folder.resolve("commands"), command);
+    assertThat(once.process().waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)).as(command).isTrue();
+    return once.process().exitValue() + " " + once.printed();
   }
 
   private Running start(Hosts hosts, int host, Path directory, String command) throws IOException {

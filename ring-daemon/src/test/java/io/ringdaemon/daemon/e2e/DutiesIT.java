@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -70,7 +71,7 @@ class DutiesIT {
 
   @Test
   void anApplicationThatFailsLosesTheLeadAtOnceAndComesBackWhenItIsWell() throws Exception {
-    try (Cluster cluster = new Cluster(folder);
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder);
         Application one = new Application();
         Application two = new Application()) {
       int seed = DaemonProcess.freePort();
@@ -117,7 +118,7 @@ class DutiesIT {
 
   @Test
   void aNewHostTakesNoKeysBeforeItsApplicationIsUpButIsReady() throws Exception {
-    try (Cluster cluster = new Cluster(folder);
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder);
         Application late = new Application()) {
       late.ill.set(true);
       int seed = DaemonProcess.freePort();

@@ -3,7 +3,10 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringdaemon.Repeats;
+import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.Hosts;
+import io.ringdaemon.daemon.harness.Refusals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,11 +98,12 @@ class ExamplesIT {
   }
 
   @AfterAll
-  static void stopCluster() {
+  static void stopCluster() throws IOException {
     processes.forEach(ExamplesIT::stop);
     if (hosts != null) {
       hosts.close();
     }
+    DaemonLog.assertNoExceptionBelow(folder);
   }
 
   @Test
@@ -129,12 +133,7 @@ class ExamplesIT {
         Files.delete(home(1).resolve("events"));
       } else {
         int host = line.contains(":7980/leader") ? Integer.parseInt(leader.substring(5)) : 1;
-        await(
-            () ->
-                assertThat(run(host, line))
-                    .as(line)
-                    .startsWith("0 ")
-                    .doesNotContainPattern(PROBLEM));
+        assertThat(decided(host, line)).as(line).startsWith("0 ").doesNotContainPattern(PROBLEM);
       }
     }
   }
@@ -171,8 +170,8 @@ class ExamplesIT {
             .replace("/usr/local/bin/backup", "echo backed up");
     assertThat(line).as("cron ends a command at a percent sign").doesNotContain("%");
 
-    prints("backed up", line);
-    await(() -> assertThat(run(2, line)).isEqualTo("1 "));
+    assertThat(decided(1, line)).contains("backed up");
+    assertThat(decided(2, line)).as("the turn is taken").isEqualTo("1 ");
     assertThat(run(3, line.replace("worker.token", "gossip.keys"))).contains("401");
   }
 
@@ -184,7 +183,7 @@ class ExamplesIT {
             .filter(it -> !it.strip().matches("(?s)(consul|patronictl) .*"))
             .collect(Collectors.joining("\n", "set -e\n", ""));
 
-    await(() -> assertThat(run(1, script)).startsWith("0 true").contains("\"Session\""));
+    assertThat(decided(1, script)).startsWith("0 true").contains("\"Session\"");
   }
 
   @Test
@@ -340,6 +339,11 @@ class ExamplesIT {
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(250))
         .untilAsserted(assertion);
+  }
+
+  /** With -f, curl shows only the status of a refusal. */
+  private static String decided(int host, String line) throws Exception {
+    return Repeats.whileRefused(Refusals.UNDECIDED + "|returned error: 503", () -> run(host, line));
   }
 
   private static void succeeds(int host, String line) throws Exception {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.client.Candidate;
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
-import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,11 +34,11 @@ class FallbackIT {
 
   @Test
   void workGoesOnAndIsHandedOverThroughAnotherDaemon() throws Exception {
-    try (Cluster daemons = new Cluster(folder);
+    try (Cluster daemons = EmbeddedDaemon.cluster(folder);
         Programs programs = new Programs(daemons, folder)) {
       cluster = daemons;
       startDaemons();
-      changeList(programs, "--count=1");
+      changeList("--count=1");
       assertThat(leaseOf("old", "")).isGreaterThan(Duration.ofMinutes(8));
       assertThat(leaseOf("new", "?canFallBack=true")).isLessThan(Duration.ofMinutes(8));
       Process worker =
@@ -55,7 +55,7 @@ class FallbackIT {
           awaitMessage("first renews its lease in the election billing at " + urlOf(other));
           assertThat(first.held()).isTrue();
           assertThat(other.status("/leader?ring=billing")).isEqualTo(503);
-          changeList(programs, "--add=door");
+          changeList("--add=door");
           awaitStarts("0", "door");
           assertThat(other.json("/api/v1/pools/cameras/items/door").path("host").asString())
               .isEqualTo(own.name);
@@ -67,7 +67,7 @@ class FallbackIT {
 
           own.signal("USR1");
           own.end();
-          changeList(programs, "--add=gate");
+          changeList("--add=gate");
           awaitStarts("0", "door", "gate");
           first.leave();
           worker.destroy();
@@ -110,23 +110,16 @@ class FallbackIT {
     return "http://127.0.0.1:" + daemon.httpPort;
   }
 
-  private void changeList(Programs programs, String option) {
-    String line = "ring-daemon pool cameras " + option;
-    cluster.until(SOON, line, () -> programs.run(other, line).startsWith("0 "));
+  private void changeList(String option) throws Exception {
+    Commands.change(other, "pool cameras " + option);
   }
 
   /** Of a worker that asks for the default, and takes no items. */
-  private Duration leaseOf(String id, String query) {
-    HttpRequest.Builder join =
-        own.to("/api/v1/pools/cameras/workers/" + id + query)
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString("{\"incarnation\": \"i\", \"max\": 0}"));
+  private Duration leaseOf(String id, String query) throws Exception {
+    String path = "/api/v1/pools/cameras/workers/" + id + query;
     JsonNode answer =
-        cluster.await(
-            SOON,
-            id + " has joined",
-            () -> DaemonProcess.JSON.readTree(own.ask(join).map(it -> it.body()).orElse("{}")),
-            it -> it.has("leaseMillis"));
+        DaemonProcess.JSON.readTree(
+            own.change("POST", path, "{\"incarnation\": \"i\", \"max\": 0}"));
     return Duration.ofMillis(answer.path("leaseMillis").asLong());
   }
 

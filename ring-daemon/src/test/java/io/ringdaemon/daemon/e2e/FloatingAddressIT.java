@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.FloatingAddress;
 import io.ringdaemon.daemon.harness.Hosts;
 import io.ringdaemon.daemon.process.ProcessGroup;
@@ -30,5 +31,6 @@ class FloatingAddressIT {
       address.cutOffItsHost();
       address.cutOffItsHost(); // also after the first one has come back
     }
+    DaemonLog.assertNoExceptionBelow(folder);
   }
 }

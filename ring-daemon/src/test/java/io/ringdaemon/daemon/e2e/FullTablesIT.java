@@ -8,8 +8,6 @@ import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.pool.PoolCodec;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,8 +39,6 @@ import tools.jackson.databind.JsonNode;
 @Tag("slow")
 class FullTablesIT {
   private static final Duration SOON = Duration.ofMinutes(3);
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   enum Table {
     POOLS,
@@ -91,12 +87,11 @@ class FullTablesIT {
           "{\"add\": [\"%s\"], \"remove\": [\"%s\"]}"
               .formatted(address(newcomer.gossipPort), address(leader.gossipPort));
       cluster.until(
+          SOON, "the newcomer is a member", () -> wiped.state(newcomer.name).equals("ACTIVE"));
+      cluster.until(
           SOON,
           "the voter is replaced",
-          () ->
-              send(wiped, "POST", "/api/v1/rings/default/voters", change)
-                  .body()
-                  .contains("\"done\""));
+          () -> wiped.change("POST", "/api/v1/rings/default/voters", change).contains("\"done\""));
 
       kept.kill();
       awaitEverything(wiped);
@@ -181,7 +176,7 @@ class FullTablesIT {
   }
 
   /** A hash of each list and key, and the epochs of the first and the last job. */
-  private List<String> contents(DaemonProcess node) throws InterruptedException {
+  private List<String> contents(DaemonProcess node) throws Exception {
     List<String> contents = new ArrayList<>();
     for (JsonNode pool : node.json("/api/v1/pools").path("pools")) {
       contents.add(
@@ -217,7 +212,7 @@ class FullTablesIT {
     List<String> options = new ArrayList<>();
     ports.subList(0, 3).forEach(port -> options.add("--join=" + address(port)));
     options.add("--set=rings.default.leader_election.voters=[" + voters + "]");
-    options.add("--set=rings.default.leader_election.patience=4");
+    options.add(Commands.PATIENT);
     options.add("--set=locks.enabled=true");
     return cluster.add("host-" + host, ports.get(host), options);
   }
@@ -266,7 +261,7 @@ class FullTablesIT {
   }
 
   /** A full table refuses no removal. */
-  private HttpResponse<String> remove(Table table, DaemonProcess node) {
+  private HttpResponse<String> remove(Table table, DaemonProcess node) throws Exception {
     String path =
         switch (table) {
           case POOLS -> "/api/v1/pools/site-10000-0";
@@ -321,32 +316,9 @@ class FullTablesIT {
     }
   }
 
-  /**
-   * Asks again after 503, as clients do. Consul's API says 500 instead, as it does for a full
-   * table.
-   */
-  private HttpResponse<String> decided(
-      DaemonProcess node, String method, String path, String body) {
-    return cluster.await(
-        SOON,
-        method + " " + path,
-        () -> send(node, method, path, body),
-        answer ->
-            path.startsWith("/v1/")
-                ? answer.statusCode() != 500 || answer.body().contains("no room")
-                : answer.statusCode() != 503);
-  }
-
-  private static HttpResponse<String> send(
-      DaemonProcess node, String method, String path, String body)
-      throws IOException, InterruptedException {
-    return HTTP.send(
-        node.to(path)
-            .timeout(SOON)
-            .header("Content-Type", "application/json")
-            .method(method, HttpRequest.BodyPublishers.ofString(body))
-            .build(),
-        HttpResponse.BodyHandlers.ofString());
+  private static HttpResponse<String> decided(
+      DaemonProcess node, String method, String path, String body) throws Exception {
+    return node.decided(node.to(method, path, body));
   }
 
   private void awaitEverything(DaemonProcess node) {

@@ -4,17 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.Stalls;
 import io.ringdaemon.client.RingClient;
+import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.gossip.mesh.security.TestCertificates;
 import io.ringdaemon.gossip.mesh.security.Tls;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,8 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 class HttpSecurityIT {
   private static final Duration START = Duration.ofMinutes(3);
   private static final int UNREACHABLE = 3;
-  private static final Path LAUNCHER =
-      Path.of(System.getProperty("project.root")).resolve("scripts/ring-daemon");
 
   @TempDir Path folder;
 
@@ -35,18 +31,15 @@ class HttpSecurityIT {
     }
   }
 
-  private Ran run(String... words) throws Exception {
-    List<String> command = new ArrayList<>(List.of(LAUNCHER.toString()));
-    command.addAll(List.of(words));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    return new Ran(process.exitValue(), said);
+  private static Ran run(String... words) {
+    Outcome outcome = Outcome.of(words);
+    return new Ran(outcome.code(), outcome.err() + outcome.out());
   }
 
   /** Runs a command, again if it gave up on a daemon that stood still for 1.5 s. */
   private Ran answered(String... words) {
-    return Stalls.callAgainIfStalled(Duration.ofMillis(500), 
+    return Stalls.callAgainIfStalled(
+        Duration.ofMillis(500),
         () -> {
           Ran ran = run(words);
           assertThat(ran.code).as("%s", ran).isNotEqualTo(UNREACHABLE);

@@ -3,7 +3,9 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.cli.Outcome;
+import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.setup.JoinToken;
 import java.io.IOException;
@@ -13,13 +15,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,18 +29,21 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class InitIT {
-  private static final String PROGRAM =
-      Path.of(System.getProperty("project.root"), "scripts/ring-daemon").toString();
 
   @TempDir Path folder;
 
   private final int ports = FreePorts.run(6);
   private final String hosts = "--hosts=" + String.join(",", gossip(0), gossip(1), gossip(2));
-  private final Map<Integer, Process> daemons = new HashMap<>(); // by host
+  private Cluster cluster;
+
+  @BeforeEach
+  void makeCluster() {
+    cluster = EmbeddedDaemon.cluster(folder);
+  }
 
   @AfterEach
   void stop() {
-    daemons.values().forEach(daemon -> daemon.destroyForcibly().onExit().join());
+    cluster.close();
   }
 
   private String gossip(int host) {
@@ -53,20 +55,11 @@ class InitIT {
   }
 
   private Outcome init(int host, String name, String input, String... options) throws Exception {
-    List<String> command = new ArrayList<>(List.of(PROGRAM, "init", "--dir=" + dir(host)));
+    List<String> command = new ArrayList<>(List.of("init", "--dir=" + dir(host)));
     command.addAll(List.of("--address=" + gossip(host), "--http-port=" + (ports + 3 + host)));
     command.add("--node-name=" + name);
     command.addAll(List.of(options));
-    Path out = folder.resolve("out");
-    Path err = folder.resolve("err");
-    int code =
-        new ProcessBuilder(command)
-            .redirectInput(Files.writeString(folder.resolve("in"), input).toFile())
-            .redirectOutput(out.toFile())
-            .redirectError(err.toFile())
-            .start()
-            .waitFor();
-    return new Outcome(code, Files.readString(out), Files.readString(err));
+    return Outcome.withInput(input, command.toArray(String[]::new));
   }
 
   private void start(int host, Outcome init) throws IOException {
@@ -86,13 +79,7 @@ class InitIT {
   }
 
   private void start(int host) throws IOException {
-    daemons.put(
-        host,
-        new ProcessBuilder(PROGRAM, "run", "--config.file=" + config(host))
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve(host + ".log").toFile())
-            .start());
-    await(() -> ask(host, "operator", "members").code() == 0);
+    cluster.addConfigured("host-" + host, ports + 3 + host, ports + host, List.of());
   }
 
   private void refused(String name, String token, String reason) throws Exception {
@@ -113,14 +100,7 @@ class InitIT {
   }
 
   private void await(Callable<Boolean> condition) {
-    try {
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(3))
-          .pollInterval(Duration.ofMillis(300))
-          .until(condition);
-    } catch (RuntimeException late) {
-      throw new AssertionError(DaemonProcess.tail("host-0", folder.resolve("0.log")), late);
-    }
+    cluster.until(Duration.ofMinutes(3), "the hosts show it", condition);
   }
 
   private String token(int host) {
@@ -160,30 +140,26 @@ class InitIT {
     await(() -> ask(1, "", "leader", "-o", "json").out().contains("\"strong\""));
     await(() -> ask(1, "", "ring").out().matches("(?s).*host-0.*ACTIVE.*host-1.*ACTIVE.*"));
     assertThat(ask(1, "", "ring").out()).doesNotContain("host-2");
-    await(() -> ask(1, "", "job", "backup", "--every=1h", "--", "true").err().contains("Sign in"));
+    assertThat(ask(1, "", "job", "backup", "--every=1h", "--", "true").err()).contains("Sign in");
     await(() -> ask(1, "", "status").out().contains("no token that may run them: backup"));
-    assertThat(folder.resolve("1.log")).content().contains("job=backup is refused");
-    await(() -> ask(1, "worker", "read-only", "on").err().contains("operator role"));
-    await(() -> ask(1, "operator", "read-only", "on").code() == 0);
+    assertThat(folder.resolve("host-1.log")).content().contains("job=backup is refused");
+    assertThat(ask(1, "worker", "read-only", "on").err()).contains("operator role");
+    assertThat(ask(1, "operator", "read-only", "on").code()).isZero();
   }
 
   private void shutDown(int host) {
-    Process daemon = Objects.requireNonNull(daemons.get(host));
-    daemon.destroy();
-    daemon.onExit().join();
+    DaemonProcess daemon = cluster.node("host-" + host);
+    daemon.terminate();
+    daemon.end();
   }
 
   private Outcome rotate(int host, String step) {
     return Outcome.of("rotate", step, "--dir=" + dir(host));
   }
 
-  private void accept(int host, String token) throws Exception {
-    Process accept =
-        new ProcessBuilder(PROGRAM, "rotate", "--accept", "--dir=" + dir(host))
-            .redirectInput(Files.writeString(folder.resolve("in"), token).toFile())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    assertThat(accept.waitFor()).isZero();
+  private void accept(int host, String token) {
+    Outcome outcome = Outcome.withInput(token, "rotate", "--accept", "--dir=" + dir(host));
+    assertThat(outcome.code()).as(outcome.err()).isZero();
   }
 
   private void awaitStatus(int host, String text) {

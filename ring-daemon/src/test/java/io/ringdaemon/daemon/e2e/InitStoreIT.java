@@ -3,8 +3,11 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.cli.Outcome;
+import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.Refusals;
 import io.ringdaemon.store.TestCertificate;
 import io.ringdaemon.store.etcd.EtcdServer;
 import java.io.IOException;
@@ -36,8 +39,9 @@ class InitStoreIT {
   private final List<Process> daemons = new ArrayList<>();
 
   @AfterEach
-  void stop() {
+  void stop() throws IOException {
     daemons.forEach(daemon -> daemon.destroyForcibly().onExit().join());
+    DaemonLog.assertNoExceptionBelow(folder);
   }
 
   private Path dir(int host) {
@@ -98,7 +102,9 @@ class InitStoreIT {
             .timeout(Duration.ofMinutes(1))
             .PUT(HttpRequest.BodyPublishers.noBody())
             .build();
-    return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body();
+    HttpClient http = HttpClient.newHttpClient();
+    return Repeats.whileRefused(
+        Refusals.NO_LEADER, () -> http.send(request, HttpResponse.BodyHandlers.ofString()).body());
   }
 
   private String acquireLock(int host) throws Exception {
@@ -164,7 +170,7 @@ class InitStoreIT {
           .isEqualTo(Outcome.of("init", "--print-token", "--dir=" + dir(0)));
       await(1, () -> ask(1, "members").out().contains("host-0"));
       await(1, () -> ask(1, "status").code() == 0);
-      await(0, () -> acquireLock(0).equals("true"));
+      assertThat(acquireLock(0)).isEqualTo("true");
       assertThat(acquireLock(1)).isEqualTo("false");
     }
   }

@@ -58,20 +58,13 @@ class JobsIT {
       programs.start(one, service.formatted("one"));
       cluster.until(SOON, "the service runs", () -> Files.exists(folder.resolve("one")));
       programs.start(two, service.formatted("two"));
-      cluster.until(
-          SOON,
-          "drained",
-          () -> programs.run(one, "ring-daemon drain").contains("may be turned off"));
-      assertThat(programs.run(witness, "ring-daemon drain"))
-          .startsWith("1 ")
-          .contains("Leave it on");
-      assertThat(programs.run(witness, "ring-daemon drain --undo")).startsWith("0 ");
+      assertThat(Commands.run(one, "drain")).contains("may be turned off");
+      assertThat(Commands.run(witness, "drain")).startsWith("1 ").contains("Leave it on");
+      assertThat(Commands.run(witness, "drain --undo")).startsWith("0 ");
       cluster.until(SOON, "the service has moved", () -> Files.exists(folder.resolve("two")));
       cluster.until(
-          SOON,
-          "the other host leads",
-          () -> programs.run(two, "ring-daemon leader --self").equals("0 "));
-      assertThat(programs.run(one, "ring-daemon leader --self")).startsWith("1 ");
+          SOON, "the other host leads", () -> Commands.run(two, "leader --self").equals("0 "));
+      assertThat(Commands.run(one, "leader --self")).startsWith("1 ");
 
       witness.kill();
       one.kill();
@@ -91,16 +84,11 @@ class JobsIT {
         cluster.until(
             SOON,
             "each host shows the error",
-            () -> programs.run(host, "ring-daemon jobs nightly").endsWith(":\n  nightly\n"));
+            () -> Commands.run(host, "jobs nightly").endsWith(":\n  nightly\n"));
       }
       assertThat(one.json("/api/v1/drain").path("drained").asBoolean()).isTrue();
-      cluster.until(
-          SOON,
-          "paused",
-          () ->
-              programs
-                  .run(two, "ring-daemon jobs nightly --pause")
-                  .matches("(?s)0 .*nightly +24h +paused .* failed +7\n"));
+      assertThat(Commands.change(two, "jobs nightly --pause"))
+          .matches("(?s)0 .*nightly +24h +paused .* failed +7\n");
     }
   }
 }

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.harness.StoreProcess;
@@ -61,13 +62,13 @@ class JoinThroughStoreIT {
         .orElse("503 no answer");
   }
 
-  /** The first answer that doesn't say "try again". */
+  /** The first answer after the daemon has started. */
   private static String decided(Cluster cluster, DaemonProcess node, String incarnation) {
     return cluster.await(
         SOON,
         node.name + " decides",
         () -> register(node, incarnation),
-        it -> !it.startsWith("503"));
+        it -> !(it.startsWith("503") && it.contains("starting")));
   }
 
   private static String health(DaemonProcess node) throws Exception {
@@ -77,7 +78,7 @@ class JoinThroughStoreIT {
   @Test
   void anObserverFindsTheRingsDaemonInConsulAndKnowsItsRegistrations() throws Exception {
     try (StoreProcess store = StoreProcess.start("consul", folder);
-        Cluster cluster = new Cluster(folder)) {
+        Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       DaemonProcess first = start(cluster, store, "first", key);
       assertThat(decided(cluster, first, "a")).startsWith("200");
       DaemonProcess observer = start(cluster, store, "observer", key, RING + "register=false");
@@ -95,7 +96,7 @@ class JoinThroughStoreIT {
   @Tag("thorough")
   void daemonsMeetThroughEtcdAndOneThatGossipCannotReachNeitherLeadsNorAdmits() throws Exception {
     try (StoreProcess store = StoreProcess.start("etcd", folder);
-        Cluster cluster = new Cluster(folder)) {
+        Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       for (String name : List.of("ring-1", "ring-2", "ring-3")) {
         start(cluster, store, name, key);
       }

@@ -89,8 +89,15 @@ class KeptDataIT {
         .orElse(0);
   }
 
-  private void setList(DaemonProcess node, String item) {
-    cluster.until(SOON, "the list is set", () -> put(node, item) / 100 == 2);
+  private void setList(DaemonProcess node, String item) throws Exception {
+    cluster.until(
+        SOON,
+        "a running daemon leads",
+        () -> {
+          String leader = node.leader();
+          return !leader.isEmpty() && cluster.node(leader).running();
+        });
+    node.change("PUT", POOL, "{\"items\": [\"" + item + "\"]}");
   }
 
   private void awaitList(DaemonProcess node, String item) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Safety;
 import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.console.FakeDaemon;
@@ -107,7 +108,8 @@ class LargeRingProxiesIT {
                 "do-resolve.*",
                 "return status 200 content-type text/plain lf-string"
                     + " \"%[var(txn.owner_ip)]%[var(txn.owner_host)] %[var(txn.owner_port)]\""));
-    Stalls.repeatIfStalled(Duration.ofSeconds(1), 
+    Stalls.repeatIfStalled(
+        Duration.ofSeconds(1),
         () -> {
           started.forEach(earlier -> earlier.destroyForcibly().onExit().join());
           long began = System.nanoTime();
@@ -119,7 +121,7 @@ class LargeRingProxiesIT {
                   .ignoreExceptionsInstanceOf(ConnectException.class)
                   .until(() -> ask(port, "user-0"), Objects::nonNull);
           if (!first.equals(owner("user-0")) && System.nanoTime() - began < MAX_WAIT.toNanos()) {
-            throw new IllegalStateException("The first request didn't wait for the ring: " + log());
+            throw new Safety.Violation("The first request didn't wait for the ring: " + log());
           }
           assertThat(first).as(this::log).isEqualTo(owner("user-0"));
         });

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -27,8 +28,6 @@ import tools.jackson.databind.JsonNode;
 @Tag("slow")
 class LeadersIT {
   private static final Duration SOON = Duration.ofMinutes(2);
-  private static final String AS_OPERATOR =
-      "RING_DAEMON_TOKEN_FILE=host-0/operator.token ring-daemon ";
 
   private static final String PYTHON =
       """
@@ -113,9 +112,9 @@ class LeadersIT {
 
   @Test
   void oneOfThreeLanguagesLeadsThroughStopsFreezesAndRestarts() throws Exception {
-    cluster = new Cluster(folder);
+    cluster = EmbeddedDaemon.cluster(folder);
     programs = new Programs(cluster, folder);
-    programs.initThreeHosts();
+    Commands.initThreeHosts(cluster, "", Commands.PATIENT);
     List<DaemonProcess> others = cluster.others(cluster.leader());
     DaemonProcess any = others.get(0);
     assumeTrue(programs.run(any, "which python3 go").startsWith("0 "), "needs Python and Go");
@@ -139,7 +138,7 @@ class LeadersIT {
       cluster.settled(cluster.nodes, SOON);
     }
     Charge before = awaitTermAfter(0);
-    assertThat(programs.run(any, AS_OPERATOR + "resign billing"))
+    assertThat(Commands.run(any, Commands.asOperator(any, "resign billing")))
         .startsWith("0 ")
         .contains("stepped down");
     Charge second = awaitTermAfter(before.epoch);
@@ -260,8 +259,7 @@ class LeadersIT {
           node.name + " answers /leader",
           () -> node.status("/leader?ring=billing") == (node == host ? 200 : 503));
     }
-    assertThat(programs.run(host, "ring-daemon leader billing"))
-        .contains(Long.toString(term.epoch));
+    assertThat(Commands.run(host, "leader billing")).contains(Long.toString(term.epoch));
   }
 
   /** Two of the three processes share a host, which is no skipped turn. */
@@ -283,7 +281,7 @@ class LeadersIT {
         .singleElement()
         .matches(run -> run.path("state").asString().equals("succeeded"));
     assertThat(report.path("skips")).isEmpty();
-    assertThat(programs.run(node, AS_OPERATOR + "jobs broken"))
+    assertThat(Commands.run(node, Commands.asOperator(node, "jobs broken")))
         .contains("ArrayIndexOutOfBounds", "Billing.java");
   }
 
@@ -311,8 +309,8 @@ class LeadersIT {
     assertThat(second.page("/web/ring?instance=web-" + first.name)).contains("It is the leader");
     assertThat(first.metric("ring_daemon_leader{name=\"web\"}")).isEqualTo(1);
     assertThat(second.metric("ring_daemon_leader_known{name=\"web\"}")).isEqualTo(1);
-    assertThat(programs.run(first, "ring-daemon leader web --self")).isEqualTo("0 ");
-    assertThat(programs.run(second, "ring-daemon leader web --self")).isEqualTo("1 ");
+    assertThat(Commands.run(first, "leader web --self")).isEqualTo("0 ");
+    assertThat(Commands.run(second, "leader web --self")).isEqualTo("1 ");
 
     Process watch = programs.start(second, "exec ring-daemon leader web --watch");
     cluster.until(SOON, "it watches", () -> programs.output(watch).contains("web-" + first.name));

@@ -3,8 +3,11 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Repeats;
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.Refusals;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,18 +29,23 @@ class ListsIT {
   private DaemonProcess node;
 
   /** Waits for a leader, because a daemon that has stood still stops leading for a moment. */
-  private String run(String line) {
-    return cluster.await(
-        SOON, line, () -> programs.run(node, line), said -> !said.contains("nobody leads now"));
+  private String run(String line) throws Exception {
+    return Repeats.whileRefused(Refusals.NO_LEADER, () -> programs.run(node, line));
   }
 
-  private String onTerminal(String reply, String line) {
+  /** The same without a shell. */
+  private String pool(String options) throws Exception {
+    return Repeats.whileRefused(
+        Refusals.NO_LEADER, () -> Commands.run(node, "pool cameras " + options));
+  }
+
+  private String onTerminal(String reply, String line) throws Exception {
     return run("echo %s | SHELL=/bin/sh script -qec '%s' /dev/null".formatted(reply, line));
   }
 
   @Test
   void aListIsTriedExportedAndProtected() throws Exception {
-    try (Cluster daemons = new Cluster(folder);
+    try (Cluster daemons = EmbeddedDaemon.cluster(folder);
         Programs started = new Programs(daemons, folder)) {
       cluster = daemons;
       programs = started;
@@ -45,7 +53,7 @@ class ListsIT {
       cluster.settled(cluster.nodes, SOON);
       node = cluster.node("one");
       Files.writeString(folder.resolve("a.csv"), "name,port\ndoor,554\n=tür,555\nyard,556\n");
-      cluster.until(SOON, "the pool exists", () -> run(POOL + "--items=a.csv").startsWith("0 "));
+      assertThat(run(POOL + "--items=a.csv")).startsWith("0 ");
 
       assertThat(run("printf 'name,port\\ndoor,1\\ngate,2' | " + POOL + "--items=- --dry-run"))
           .startsWith("0 ")
@@ -58,14 +66,16 @@ class ListsIT {
       String condition = exported.replaceFirst("(?s).*(--if-match=\\w+).*", "$1");
       assertThat(Files.getPosixFilePermissions(folder.resolve("b.csv")))
           .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-      assertThat(run(POOL + "--items=b.csv " + condition))
+      assertThat(pool("--items=" + folder.resolve("b.csv") + " " + condition))
           .contains("3 items: 0 added, 0 removed, 0 changed");
       assertThat(run("echo '{\"port\":\"1\"}' | " + POOL + "--add=gate --data=-"))
           .contains("1 added");
       assertThat(node.json("/api/v1/pools/cameras/items/gate").path("data").asString())
           .isEqualTo("{\"port\":\"1\"}");
-      assertThat(run(POOL + "--items=b.csv " + condition)).startsWith("1 ").contains("ETag");
-      assertThat(run(POOL + "--restart=gate")).contains("1 restarted");
+      assertThat(pool("--items=" + folder.resolve("b.csv") + " " + condition))
+          .startsWith("1 ")
+          .contains("ETag");
+      assertThat(pool("--restart=gate")).contains("1 restarted");
 
       assertThat(onTerminal("y", POOL + "--count=2"))
           .startsWith("0 ")
@@ -77,7 +87,7 @@ class ListsIT {
       assertThat(run(odd.formatted(554, "ports"))).startsWith("0 ").contains("2 added");
       assertThat(run(odd.formatted(555, "ports"))).startsWith("0 ").contains("2 added, 2 removed");
 
-      assertThat(run(POOL + "--delete --dry-run"))
+      assertThat(pool("--delete --dry-run"))
           .startsWith("0 ")
           .contains("would be deleted with its history and 1 item");
       assertThat(onTerminal("n", POOL + "--delete")).startsWith("1 ").contains("Delete it?");

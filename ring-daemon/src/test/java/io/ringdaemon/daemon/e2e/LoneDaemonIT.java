@@ -2,7 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.Stalls;
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.config.HostName;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
@@ -63,7 +63,7 @@ class LoneDaemonIT {
     Files.writeString(folder.resolve("application.py"), APPLICATION);
     Files.writeString(folder.resolve("targets.json"), "[]");
     int dns = DaemonProcess.freePort();
-    try (Cluster cluster = new Cluster(folder);
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder);
         Programs programs = new Programs(cluster, folder)) {
       DaemonProcess first = cluster.add("first", DaemonProcess.freePort(), List.of());
       DaemonProcess lone =
@@ -125,19 +125,16 @@ class LoneDaemonIT {
     cluster.until( // a request may also come too late to meet the other
         SOON,
         "one of two processes that start at once is told of the other",
-        () ->
-            Stalls.callAgainIfStalled(Duration.ofMillis(300), 
-                () -> {
-                  String same = path.formatted(++race[0]);
-                  var there =
-                      new FutureTask<>(() -> send(other, "PUT", same, "{'incarnation':'b'}"));
-                  new Thread(there).start();
-                  HttpResponse<String> here = send(one, "PUT", same, "{'incarnation':'a'}");
-                  assertThat(List.of(here.statusCode(), there.get().statusCode()))
-                      .as("only an arbiter that stands still reserves nothing")
-                      .containsExactlyInAnyOrder(200, 409);
-                  return (here.body() + there.get().body()).contains("has just registered");
-                }));
+        () -> {
+          String same = path.formatted(++race[0]);
+          var there = new FutureTask<>(() -> send(other, "PUT", same, "{'incarnation':'b'}"));
+          new Thread(there).start();
+          HttpResponse<String> here = send(one, "PUT", same, "{'incarnation':'a'}");
+          assertThat(List.of(here.statusCode(), there.get().statusCode()))
+              .as("only one of them gets the ID")
+              .containsExactlyInAnyOrder(200, 409);
+          return (here.body() + there.get().body()).contains("has just registered");
+        });
   }
 
   @Test

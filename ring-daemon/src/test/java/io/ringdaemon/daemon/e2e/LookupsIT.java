@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +41,7 @@ class LookupsIT {
 
   @Test
   void eachKeyHasAnOwnerWhileInstancesComeAndGo() throws Exception {
-    try (Cluster cluster = new Cluster(folder)) {
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       int port = DaemonProcess.freePort();
       DaemonProcess asked = cluster.add("asked", port, options(port));
       DaemonProcess restarted = cluster.add("restarted", DaemonProcess.freePort(), options(port));
@@ -48,7 +50,8 @@ class LookupsIT {
       Thread client = new Thread(() -> lookUp(asked), "client");
       client.start();
       try {
-        DaemonProcess killed = cluster.add("killed", DaemonProcess.freePort(), options(port));
+        DaemonProcess killed =
+            cluster.addProcess("killed", DaemonProcess.freePort(), options(port));
         cluster.settled(cluster.nodes, START);
         restarted.signal("TERM");
         assertThat(restarted.end()).isZero();
@@ -83,6 +86,7 @@ class LookupsIT {
         for (String ring : RINGS) {
           owners(asked, ring);
         }
+        TimeUnit.MILLISECONDS.sleep(20); // leaves processor time to the daemons
       }
     } catch (InterruptedException | RuntimeException failed) {
       failures.add(failed.toString());

@@ -4,7 +4,11 @@ import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.assembly.Startup;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.ShorthandFlags;
+import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.local.LogFormat;
+import io.ringdaemon.daemon.local.LogLevel;
+import io.ringdaemon.daemon.local.LogSetup;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -45,6 +49,7 @@ class ManyDaemonsIT {
     private Host() {}
 
     public static void main(String[] args) throws Exception {
+      LogSetup.start(LogLevel.INFO, LogFormat.TEXT);
       String seed = "127.0.0.1:" + args[1];
       for (String number : List.of(args).subList(2, args.length)) {
         List<String> options =
@@ -98,6 +103,7 @@ class ManyDaemonsIT {
       processes.forEach(Process::destroyForcibly);
       processes.forEach(process -> process.onExit().join()); // until then they write to the folder
     }
+    DaemonLog.assertNoExceptionBelow(folder);
   }
 
   private Process start(int process, int seed) throws Exception {

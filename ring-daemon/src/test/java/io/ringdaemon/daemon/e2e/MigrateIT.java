@@ -2,12 +2,12 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.store.RealServer;
 import io.ringdaemon.store.consul.ConsulServer;
 import io.ringdaemon.store.etcd.EtcdServer;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,20 +43,11 @@ class MigrateIT {
   void aGossipRingIsCopiedToEtcdAndConsulAndAgreesWithBoth() throws Exception {
     try (EtcdServer etcd = EtcdServer.start(folder);
         ConsulServer consul = ConsulServer.start(folder);
-        Cluster cluster = Cluster.of(2, folder)) {
+        Cluster cluster = EmbeddedDaemon.cluster(2, folder)) {
       cluster.settled(cluster.nodes, START);
       DaemonProcess host = cluster.nodes.get(0);
-      var begin =
-          host.to("/api/v1/jobs/backup/begin?every=24h&wait=1s").POST(BodyPublishers.noBody());
-      cluster.until(
-          START,
-          "a job has begun",
-          () -> host.ask(begin).filter(it -> it.body().contains("its turn")).isPresent());
-      var pool = host.to("/api/v1/pools/cameras").PUT(BodyPublishers.ofString("{\"count\": 2}"));
-      cluster.until(
-          START,
-          "there is a pool",
-          () -> host.ask(pool).filter(it -> it.statusCode() / 100 == 2).isPresent());
+      host.change("POST", "/api/v1/jobs/backup/begin?every=24h", "");
+      host.change("PUT", "/api/v1/pools/cameras", "{\"count\": 2}");
       String gossip = "memberlist://127.0.0.1:" + cluster.nodes.get(0).gossipPort;
       Said before = migrate("--from", gossip, "--to", "etcd://" + etcd.endpoint(), "--check");
       assertThat(before.text())
@@ -107,7 +98,7 @@ class MigrateIT {
   }
 
   private void changeTo(String store, String options, RealServer server) throws Exception {
-    try (Cluster cluster = new Cluster(folder)) {
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       int gossip = DaemonProcess.freePort();
       Path file = folder.resolve("ring.yaml");
       Files.writeString(file, multi(options, "memberlist", store));

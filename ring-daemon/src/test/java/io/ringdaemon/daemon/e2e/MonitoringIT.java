@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.process.ProcessGroup;
@@ -104,16 +105,12 @@ class MonitoringIT {
     }
   }
 
-  /** Sends {@code json} to {@code path + below} until the first daemon shows {@code path}. */
+  /** Sends {@code json} to {@code path + below}, and waits until the daemon shows {@code path}. */
   private static void create(Cluster cluster, String method, String path, String below, String json)
       throws Exception {
     DaemonProcess node = cluster.nodes.get(0);
-    HttpRequest.Builder request =
-        node.to(path + below)
-            .header("Content-Type", "application/json")
-            .method(method, HttpRequest.BodyPublishers.ofString(json));
-    cluster.until(
-        START, path + " exists", () -> node.ask(request).isPresent() && node.status(path) == 200);
+    node.change(method, path + below, json);
+    cluster.until(START, path + " exists", () -> node.status(path) == 200);
   }
 
   @Test
@@ -128,18 +125,13 @@ class MonitoringIT {
             "--set=partition_rings.orders={ring: default}",
             "--set=ha={enabled: true, listen_address: '127.0.0.1:0', forward_to: ['http://127.0.0.1:1/']}",
             "--set=targets.node={ring: default, files: ['" + folder + "/*.json']}");
-    try (Cluster cluster = new Cluster(folder)) {
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       cluster.add("ring-1", ports.get(0), features);
       cluster.add("ring-2", ports.get(1), features);
       cluster.settled(cluster.nodes, START);
       DaemonProcess node = cluster.nodes.get(0);
       node.page("/ring");
-      HttpRequest.Builder begin =
-          node.to("/api/v1/jobs/nightly/begin?every=24h").POST(HttpRequest.BodyPublishers.noBody());
-      cluster.until(
-          START,
-          "a job has begun",
-          () -> node.ask(begin).isPresent() && node.status("/api/v1/jobs/nightly") == 200);
+      create(cluster, "POST", "/api/v1/jobs/nightly", "/begin?every=24h", "");
       create(cluster, "PUT", "/api/v1/pools/cameras", "", "{\"items\": [\"door\"]}");
       create(
           cluster,

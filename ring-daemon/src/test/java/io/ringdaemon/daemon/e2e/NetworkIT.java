@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.e2e;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.harness.DelayedCluster;
 import io.ringdaemon.daemon.harness.FiveHosts;
@@ -36,7 +37,7 @@ class NetworkIT {
     try (FiveHosts network = new FiveHosts(5, folder)) {
       network.settled();
       for (HostDaemon origin : network.daemons) {
-        network.await("the change is made", () -> origin.readOnly(origin.name, true));
+        origin.readOnly(origin.name, true);
         for (HostDaemon daemon : network.daemons) {
           network.await(
               daemon.name + " shows the change of " + origin.name,
@@ -65,6 +66,7 @@ class NetworkIT {
       network.await(
           "no epoch is lost", () -> FiveHosts.leader(network.daemons, above - 1).isPresent());
     }
+    DaemonLog.assertNoExceptionBelow(folder);
   }
 
   /** An epoch in which it leads. On a busy machine the latest one can be that of another node. */
@@ -86,7 +88,7 @@ class NetworkIT {
       Cluster cluster = delayed.cluster;
       cluster.settled(cluster.nodes, LIMIT);
       for (DaemonProcess origin : cluster.nodes) {
-        cluster.until(LIMIT, "the change is made", () -> origin.readOnly(origin.name, true));
+        origin.readOnly(origin.name, true);
         for (DaemonProcess node : cluster.nodes) {
           cluster.until(
               LIMIT,

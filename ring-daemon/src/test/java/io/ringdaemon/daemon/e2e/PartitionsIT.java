@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +29,7 @@ import tools.jackson.databind.JsonNode;
 class PartitionsIT {
   private static final Duration START = Duration.ofMinutes(3);
   private static final String RING = "/api/v1/partition-rings/parts";
+  private static final List<String> KILLED = List.of("store-2", "zone-a-0", "zone-a-1");
   private static final List<String> KEYS =
       IntStream.range(0, 1000).mapToObj(i -> "key-" + i).toList();
 
@@ -38,7 +41,7 @@ class PartitionsIT {
 
   @Test
   void everyKeyHasAnOwnedPartitionWhileTheRingGrowsAndShrinks() throws Exception {
-    try (Cluster cluster = new Cluster(folder)) {
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       int seed = DaemonProcess.freePort();
       for (int i = 0; i < 3; i++) {
         add(cluster, i, seed);
@@ -79,7 +82,7 @@ class PartitionsIT {
 
   @Test
   void everyKeyHasAHealthyOwnerWhenAZoneIsLost() throws Exception {
-    try (Cluster cluster = new Cluster(folder)) {
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       int seed = DaemonProcess.freePort();
       for (String zone : List.of("a", "b")) {
         for (int number = 0; number < 2; number++) {
@@ -148,7 +151,11 @@ class PartitionsIT {
     options.add(
         "--set=partition_rings.parts={min_partition_owners_duration: 1s,"
             + " delete_inactive_partition_after: 5s}");
-    cluster.add(name, port, options);
+    if (KILLED.contains(name)) {
+      cluster.addProcess(name, port, options);
+    } else {
+      cluster.add(name, port, options);
+    }
   }
 
   /** {@code 0:active 1:pending}. */
@@ -164,19 +171,10 @@ class PartitionsIT {
     return node.json(RING).path("partitions").path(partition).path("owners");
   }
 
-  /** Repeats the change while its outcome is open, as it is after a pause of the leader. */
-  private static int edit(Cluster cluster, int node, int partition, String state) {
+  private static int edit(Cluster cluster, int node, int partition, String state) throws Exception {
     DaemonProcess asked = cluster.nodes.get(node);
-    var request =
-        asked
-            .to(RING + "/partitions/" + partition)
-            .header("Content-Type", "application/json")
-            .PUT(BodyPublishers.ofString("{\"state\":\"" + state + "\"}"));
-    return cluster.await(
-        START,
-        "the change is answered",
-        () -> asked.ask(request).orElseThrow().statusCode(),
-        status -> status != 504);
+    String body = "{\"state\":\"" + state + "\"}";
+    return asked.decided(asked.to("PUT", RING + "/partitions/" + partition, body)).statusCode();
   }
 
   private void lookUp(DaemonProcess asked) {
@@ -190,6 +188,7 @@ class PartitionsIT {
                     .header("Content-Type", "application/json")
                     .POST(BodyPublishers.ofString(body)))
             .ifPresent(response -> check(DaemonProcess.JSON.readTree(response.body())));
+        TimeUnit.MILLISECONDS.sleep(20); // leaves processor time to the daemons
       }
     } catch (InterruptedException | RuntimeException failed) {
       failures.add(failed.toString());

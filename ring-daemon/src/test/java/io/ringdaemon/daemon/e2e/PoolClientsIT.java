@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -67,18 +68,17 @@ class PoolClientsIT {
   @Test
   void pythonAndGoShareAPoolAndTakeOverFromEachOther(@TempDir Path folder) throws Exception {
     HttpServer devices = devices();
-    try (Cluster cluster = Cluster.of(1, folder);
+    try (Cluster cluster = EmbeddedDaemon.cluster(1, folder);
         Programs programs = new Programs(cluster, folder)) {
       DaemonProcess node = cluster.node("ring-1");
-      assumeTrue(
-          programs.run(node, "which python3 go curl").startsWith("0 "),
-          "needs Python, Go and curl");
+      assumeTrue(programs.run(node, "which python3 go").startsWith("0 "), "needs Python and Go");
       buildGo(programs, node, folder, GO);
-      String create =
-          "curl -fsS -X PUT -H 'Content-Type: application/json' -d '{\"items\": [\"%s\", {\"name\": \"f\", \"data\": \"north\"}]}' "
-                  .formatted(String.join("\", \"", DEVICES.subList(0, 5)))
-              + "$RING_DAEMON_URL/api/v1/pools/devices";
-      cluster.until(SOON, "the pool exists", () -> programs.run(node, create).startsWith("0 "));
+      cluster.settled(cluster.nodes, SOON);
+      node.change(
+          "PUT",
+          "/api/v1/pools/devices",
+          "{\"items\": [\"%s\", {\"name\": \"f\", \"data\": \"north\"}]}"
+              .formatted(String.join("\", \"", DEVICES.subList(0, 5))));
       assertThat(programs.run(node, "./worker devices a")).contains("the item has no worker");
       assertThat(findInPython(programs, node, "a")).isEqualTo("0 None\n");
 

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Repeats;
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.Refusals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +49,7 @@ class PoolsIT {
 
   @Test
   void eachItemHasOneChildThroughJoinsRestartsFreezesKillsAndDrains() throws Exception {
-    try (Cluster daemons = new Cluster(folder);
+    try (Cluster daemons = EmbeddedDaemon.cluster(folder);
         Programs started = new Programs(daemons, folder)) {
       cluster = daemons;
       programs = started;
@@ -59,7 +62,8 @@ class PoolsIT {
           .contains("There is no pool cameras")
           .doesNotContain("Exception");
       String list = "(seq 11; echo '$(touch faults); *') | ring-daemon pool cameras --items=-";
-      cluster.until(SOON, "the pool exists", () -> programs.run(one, list).startsWith("0 "));
+      assertThat(Repeats.whileRefused(Refusals.NO_LEADER, () -> programs.run(one, list)))
+          .startsWith("0 ");
 
       List<Process> workers = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
@@ -90,7 +94,7 @@ class PoolsIT {
       for (DaemonProcess node : cluster.nodes) {
         cluster.until(SOON, "it is logged", () -> left.matcher(Files.readString(node.log)).find());
       }
-      assertThat(programs.run(one, "ring-daemon events cameras"))
+      assertThat(Commands.run(one, "events cameras"))
           .containsSubsequence("left: ", "balanced: ", "12 added");
 
       // These two have the shortest lease.
@@ -102,29 +106,24 @@ class PoolsIT {
       programs.run(one, "kill -CONT " + frozen.pid());
       awaitCounts(3, 3, 3, 3);
 
-      cluster.until(
-          SOON,
-          "drained",
-          () -> programs.run(one, "ring-daemon drain").contains("may be turned off"));
+      assertThat(Commands.run(one, "drain")).contains("may be turned off");
       assertThat(counts()).containsExactly(0, 0, 6, 6);
 
-      assertThat(programs.run(one, "ring-daemon pool cameras --add=poison"))
+      assertThat(Commands.run(one, "pool cameras --add=poison"))
           .startsWith("0 ")
           .contains("13 items: 1 added");
       cluster.until(
-          SOON,
-          "it is failing",
-          () -> programs.run(one, "ring-daemon pool cameras").contains("exit code 3"));
-      assertThat(programs.run(one, "ring-daemon status")).contains("has 1 failing item", "poison");
+          SOON, "it is failing", () -> Commands.run(one, "pool cameras").contains("exit code 3"));
+      assertThat(Commands.run(one, "status")).contains("has 1 failing item", "poison");
 
-      assertThat(programs.run(one, "ring-daemon pool cameras --evict=w1"))
+      assertThat(Commands.run(one, "pool cameras --evict=w1"))
           .startsWith("2 ")
           .contains("may still run", "--force");
-      assertThat(programs.run(one, "ring-daemon pool cameras --evict=w1 --force"))
+      assertThat(Commands.run(one, "pool cameras --evict=w1 --force"))
           .startsWith("1 ")
           .contains("no worker w1 with a stuck item");
 
-      assertThat(programs.run(one, "ring-daemon pool cameras --delete")).startsWith("0 ");
+      assertThat(Commands.run(one, "pool cameras --delete")).startsWith("0 ");
       assertThat(programs.result(workers.get(1)))
           .startsWith("1 ")
           .contains("There is no pool cameras");

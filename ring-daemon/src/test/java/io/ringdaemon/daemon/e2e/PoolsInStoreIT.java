@@ -79,8 +79,8 @@ class PoolsInStoreIT {
       plain.terminate();
       plain.end();
 
-      String items = "--items=" + list();
-      cluster.await(SOON, "the list is set", () -> setList(first, items), it -> it.code() == 0);
+      cluster.settled(List.of(first), SOON);
+      Commands.change(first, "pool cameras --items=" + list());
       first.terminate();
       first.end();
       DaemonProcess second = start(cluster, store, "second", true);

@@ -1,8 +1,5 @@
 package io.ringdaemon.daemon.e2e;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -51,49 +48,8 @@ final class Programs implements AutoCloseable {
   }
 
   /**
-   * Adds host-0 to host-2 to the cluster, as {@code init} sets them up in folders of those names.
+   * Runs {@code command} in place of its shell, with the worker's token that {@code init} wrote.
    */
-  void initThreeHosts() throws IOException {
-    initThreeHosts("");
-  }
-
-  /** The same with further options for the first {@code init}. HTTP stays on loopback. */
-  void initThreeHosts(String options) throws IOException {
-    Duration limit = Duration.ofMinutes(3);
-    int ports = FreePorts.run(6);
-    String hosts =
-        "--hosts=127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(ports, ports + 1, ports + 2);
-    for (int i = 0; i < 3; i++) {
-      String name = "host-" + i;
-      Path dir = folder.resolve(name);
-      String init =
-          "ring-daemon init --dir=%s --node-name=%s --address=127.0.0.1:%d --http-port=%d "
-              .formatted(dir, name, ports + i, ports + 3 + i);
-      String line =
-          i == 0
-              ? init + hosts + " " + options
-              : "ring-daemon init --print-token --dir=host-0 | " + init + "--join";
-      assertThat(result(start(ports + 3 + i, line))).startsWith("0 ");
-      DaemonProcess node =
-          new DaemonProcess(
-              name,
-              ports + 3 + i,
-              ports + i,
-              folder,
-              List.of(),
-              usual ->
-                  List.of(
-                      usual.get(0),
-                      "run",
-                      "--config.file=" + dir.resolve("ring-daemon.yaml"),
-                      "--set=server.http_listen_address=127.0.0.1"));
-      cluster.nodes.add(node);
-      cluster.until(limit, name + " answers", () -> node.status("/api/v1/members") == 200);
-    }
-    cluster.settled(cluster.nodes, limit);
-  }
-
-  /** Runs {@code command} in place of its shell, with the worker's token of such a host. */
   Process startAsWorker(DaemonProcess node, String command) throws IOException {
     return start(
         node,

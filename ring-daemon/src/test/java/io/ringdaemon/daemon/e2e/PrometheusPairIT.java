@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.process.ProcessGroup;
@@ -134,7 +135,7 @@ class PrometheusPairIT {
     List<String> documented = Docs.blocks("prometheus-ha.md", "yaml");
     int[] gossip = {DaemonProcess.freePort(), DaemonProcess.freePort()};
     int[] proxies = {DaemonProcess.freePort(), DaemonProcess.freePort()};
-    try (Cluster cluster = new Cluster(folder)) {
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       for (int i = 0; i < 2; i++) {
         String options = documented.get(i).replace("10.0.0.9:9090", "127.0.0.1:" + receiver);
         Path config = Files.writeString(folder.resolve("ring-" + i + ".yaml"), options);

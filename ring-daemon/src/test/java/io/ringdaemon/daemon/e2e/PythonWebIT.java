@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -117,7 +118,7 @@ class PythonWebIT {
 
   @Test
   void aRollingDeployFailsNoRequest(@TempDir Path folder) throws Exception {
-    try (Cluster daemons = Cluster.of(2, folder);
+    try (Cluster daemons = EmbeddedDaemon.cluster(2, folder);
         Programs started = new Programs(daemons, folder)) {
       cluster = daemons;
       programs = started;
@@ -170,7 +171,7 @@ class PythonWebIT {
 
   @Test
   void theLibraryAndItsFakesAgreeWithADaemon(@TempDir Path folder) throws Exception {
-    try (Cluster daemons = Cluster.of(1, folder);
+    try (Cluster daemons = EmbeddedDaemon.cluster(1, folder);
         Programs started = new Programs(daemons, folder)) {
       daemons.settled(daemons.nodes, SOON);
       String tests = "cd '%s' && exec python3 -B -m unittest tests.with_daemon".formatted(CLIENT);
@@ -182,7 +183,7 @@ class PythonWebIT {
 
   @Test
   void oneProcessLeadsUnderEachServer(@TempDir Path folder) throws Exception {
-    try (Cluster daemons = Cluster.of(1, folder);
+    try (Cluster daemons = EmbeddedDaemon.cluster(1, folder);
         Programs started = new Programs(daemons, folder)) {
       DaemonProcess node = daemons.node("ring-1");
       install(started, node, CLIENT.resolve("tests/requirements.txt"));

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Repeats;
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.Refusals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,25 +57,11 @@ class QuickFailoverIT {
 
   @BeforeAll
   static void startDaemon() throws IOException {
-    cluster = new Cluster(folder);
+    cluster = EmbeddedDaemon.cluster(folder);
     programs = new Programs(cluster, folder);
     Files.writeString(folder.resolve("child"), CHILD);
-    int port = FreePorts.run(2);
-    String init =
-        "ring-daemon init --dir=host --node-name=host --hosts=127.0.0.1:%1$d --address=127.0.0.1:%1$d --http-port=%2$d --open-pages"
-            .formatted(port, port + 1);
-    assertThat(programs.result(programs.start(port + 1, init))).startsWith("0 ");
-    String config = "--config.file=" + folder.resolve("host/ring-daemon.yaml");
-    node =
-        new DaemonProcess(
-            "host",
-            port + 1,
-            port,
-            folder,
-            List.of(),
-            usual ->
-                List.of(usual.get(0), "run", config, "--set=server.http_listen_address=127.0.0.1"));
-    cluster.nodes.add(node);
+    int port = FreePorts.one();
+    node = Commands.init(cluster, "host", port, "--open-pages --hosts=127.0.0.1:" + port);
     cluster.settled(cluster.nodes, SOON);
   }
 
@@ -202,11 +191,12 @@ class QuickFailoverIT {
         .doesNotContain("s3cret");
   }
 
-  private static void createPool(String name, String items) {
+  private static void createPool(String name, String items) throws Exception {
     String line =
-        "curl -fsS --oauth2-bearer \"$(cat host/worker.token)\" -H 'Content-Type: application/json' -d '{\"items\":%s}' \"$RING_DAEMON_URL/api/v1/pools/%s\""
+        "curl -sS --fail-with-body --oauth2-bearer \"$(cat host/worker.token)\" -H 'Content-Type: application/json' -d '{\"items\":%s}' \"$RING_DAEMON_URL/api/v1/pools/%s\""
             .formatted(items, name);
-    cluster.until(SOON, "the pool exists", () -> programs.run(node, line).startsWith("0 "));
+    assertThat(Repeats.whileRefused(Refusals.NO_LEADER, () -> programs.run(node, line)))
+        .startsWith("0 ");
   }
 
   private static Process work(String id, String options) throws IOException {

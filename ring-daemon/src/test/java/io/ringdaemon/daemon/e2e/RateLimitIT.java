@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.e2e;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ class RateLimitIT {
     Files.writeString(folder.resolve("joining.py"), example.replace("me.ready()", "pass"));
     String python =
         "PYTHONPATH='%s' exec python3 -uB ".formatted(Programs.ROOT.resolve("clients/python"));
-    try (Cluster cluster = Cluster.of(1, folder);
+    try (Cluster cluster = EmbeddedDaemon.cluster(1, folder);
         Programs programs = new Programs(cluster, folder)) {
       cluster.settled(cluster.nodes, LIMIT);
       DaemonProcess node = cluster.nodes.get(0);

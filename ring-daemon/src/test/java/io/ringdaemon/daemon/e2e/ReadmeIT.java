@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.Hosts;
 import io.ringdaemon.store.consul.ConsulServer;
 import java.io.IOException;
@@ -125,12 +126,13 @@ class ReadmeIT {
   }
 
   @AfterEach
-  void stopEverything() {
+  void stopEverything() throws IOException {
     started.stream().flatMap(Program::family).toList().forEach(ProcessHandle::destroyForcibly);
     started.forEach(it -> it.process.onExit().join());
     if (hosts != null) {
       hosts.close();
     }
+    DaemonLog.assertNoExceptionBelow(folder);
   }
 
   /** ring-daemon/src/package-tests/test-getting-started runs that page as root. */
@@ -258,7 +260,7 @@ class ReadmeIT {
 
   private void measure(String event, Map<String, Callable<Boolean>> takeovers) {
     long began = System.nanoTime();
-    logs.until(
+    logs.measure(
         LIMIT,
         "all examples move after " + event,
         () -> {

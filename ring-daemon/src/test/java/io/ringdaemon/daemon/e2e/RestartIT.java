@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.Sample;
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.net.http.HttpRequest;
@@ -198,7 +199,7 @@ class RestartIT {
 
   @Test
   void aNodeThatHasNeverMetItsClusterClaimsNoKey() throws Exception {
-    try (Cluster cluster = new Cluster(folder)) {
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       int seed = FreePorts.one();
       DaemonProcess node =
           cluster.add(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Repeats;
 import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
@@ -131,7 +132,7 @@ class RoutingIT {
         lostInStalls.clear();
         awaitRightServers();
         deployUnderLoad();
-        lostInStalls.forEach(System.out::println);
+        lostInStalls.stream().findFirst().ifPresent(Repeats::report);
         assertThat(lost).as(cluster::logs).isEmpty();
       } while (!lostInStalls.isEmpty() && ++attempts < Stalls.MAX_ATTEMPTS);
     }
@@ -216,11 +217,11 @@ class RoutingIT {
     DaemonProcess leader = cluster.leader();
     int port = portOf(leader);
     List<EchoRequests.Rest> open = beginLongRequests();
-    assertThat(programs.run(leader, "ring-daemon drain")).startsWith("0 ");
+    assertThat(Commands.run(leader, "drain")).startsWith("0 ");
     stopDuring(open, List.of(port));
     servers.put(port, programs.start(leader, "exec " + SERVER + port));
     cluster.until(SOON, "the server is back", () -> listens(port));
-    assertThat(programs.run(leader, "ring-daemon drain --undo")).startsWith("0 ");
+    assertThat(Commands.run(leader, "drain --undo")).startsWith("0 ");
     cluster.settled(cluster.nodes, SOON);
   }
 

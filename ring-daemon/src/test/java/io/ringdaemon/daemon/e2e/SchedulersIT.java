@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -95,7 +96,7 @@ class SchedulersIT {
 
   @BeforeAll
   static void start() throws IOException {
-    cluster = Cluster.of(1, folder);
+    cluster = EmbeddedDaemon.cluster(1, folder);
     programs = new Programs(cluster, folder);
     node = cluster.node("ring-1");
     cluster.settled(cluster.nodes, SOON);

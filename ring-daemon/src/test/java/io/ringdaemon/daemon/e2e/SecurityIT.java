@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.gossip.mesh.security.KeyRing;
@@ -30,7 +31,7 @@ class SecurityIT {
   void threeWithTlsMeetAStrangerIsRefusedAndABrokenCertificateChangesNothing() throws Exception {
     Tls tls = new TestCertificates(folder, "ours").tls("node");
     Tls theirs = new TestCertificates(folder, "theirs").tls("node");
-    try (Cluster cluster = new Cluster(folder)) {
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       start(cluster, 3, node -> options(tls));
       cluster.settled(cluster.nodes, START);
       DaemonProcess first = cluster.nodes.get(0);

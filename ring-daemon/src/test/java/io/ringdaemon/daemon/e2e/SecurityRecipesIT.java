@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -108,7 +109,7 @@ class SecurityRecipesIT {
     String check = "ring-daemon config check " + (ROOT ? "--as-user=nobody " : "");
     shell(check + "tls.yaml", check + "keys.yaml");
 
-    try (Cluster cluster = new Cluster(folder)) {
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       int seed = DaemonProcess.freePort();
       DaemonProcess one = start(cluster, "one", config, seed, seed);
       start(cluster, "two", config, DaemonProcess.freePort(), seed);

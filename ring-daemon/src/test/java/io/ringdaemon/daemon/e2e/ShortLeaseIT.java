@@ -81,7 +81,7 @@ class ShortLeaseIT {
 
           Process second = start(other, "python3 billing.py billing");
           awaitBegun(second);
-          assertThat(programs.run(other, "ring-daemon status")).doesNotContain("too short");
+          assertThat(Commands.run(other, "status")).doesNotContain("too short");
           second.destroyForcibly();
           cluster.until(
               SOON,
@@ -95,8 +95,7 @@ class ShortLeaseIT {
               SOON,
               "status warns",
               () ->
-                  programs
-                      .run(own, "ring-daemon status")
+                  Commands.run(own, "status")
                       .replaceAll("\\s+", " ")
                       .contains("too short for leader_election.patience 2: billing"));
         });
@@ -106,7 +105,8 @@ class ShortLeaseIT {
   @Test
   @Tag("thorough")
   void noHealthyHolderStops(@TempDir Path root) {
-    Stalls.repeatIfStalled(Duration.ofMillis(500), 
+    Stalls.repeatIfStalled(
+        Duration.ofMillis(500),
         () -> withRecipe(Files.createTempDirectory(root, "attempt"), this::disturbDaemons));
   }
 
@@ -118,9 +118,7 @@ class ShortLeaseIT {
     AtomicInteger javaTerms = new AtomicInteger();
     try {
       for (DaemonProcess node : cluster.nodes) {
-        String create =
-            "RING_DAEMON_TOKEN_FILE=host-0/operator.token ring-daemon pool --count=1 " + node.name;
-        cluster.until(SOON, create, () -> programs.run(node, create).startsWith("0 "));
+        Commands.change(node, Commands.asOperator(node, "pool --count=1 " + node.name));
         for (String command :
             List.of(
                 "python3 billing.py python-%s",
@@ -198,7 +196,7 @@ class ShortLeaseIT {
   }
 
   private void followRecipe() throws Exception {
-    programs.initThreeHosts("--open-pages");
+    Commands.initThreeHosts(cluster, "--open-pages");
     for (DaemonProcess node : cluster.nodes) {
       String others =
           cluster.others(node).stream()

@@ -3,18 +3,16 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.harness.StoreProcess;
 import io.ringdaemon.feature.snapshots.SnapshotFiles;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -31,9 +29,6 @@ import tools.jackson.databind.JsonNode;
 @Tag("slow")
 class SnapshotIT {
   private static final Duration SOON = Duration.ofMinutes(3);
-  private static final String PROGRAM = Programs.ROOT.resolve("scripts/ring-daemon").toString();
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @TempDir Path folder;
 
@@ -76,7 +71,7 @@ class SnapshotIT {
    * down.
    */
   private final class Site implements AutoCloseable {
-    private final Cluster cluster = new Cluster(folder);
+    private final Cluster cluster = EmbeddedDaemon.cluster(folder);
     private final Path token;
     private final boolean hasVoters;
 
@@ -87,13 +82,11 @@ class SnapshotIT {
       hasVoters = store.isEmpty();
       token = folder.resolve("host-" + number + "-0/operator.token");
       try {
-        String joinToken =
-            add(
-                number + "-0",
-                port,
-                hasVoters ? "--hosts=" + String.join(",", addresses) : "--store=" + store,
-                "");
-        add(number + "-1", port + 1, "--join --wait=3m", joinToken);
+        add(
+            number + "-0",
+            port,
+            hasVoters ? "--hosts=" + String.join(",", addresses) : "--store=" + store);
+        add(number + "-1", port + 1, "--join --wait=3m");
         cluster.settled(cluster.nodes, SOON);
       } catch (Exception | AssertionError failure) {
         cluster.close();
@@ -101,41 +94,10 @@ class SnapshotIT {
       }
     }
 
-    private String add(String number, int port, String options, String input) throws Exception {
-      String name = "host-" + number;
-      Path dir = folder.resolve(name);
-      int http = FreePorts.one();
-      List<String> init =
-          new ArrayList<>(
-              List.of(
-                  PROGRAM,
-                  "init",
-                  "--dir=" + dir,
-                  "--node-name=" + name,
-                  "--address=127.0.0.1:" + port,
-                  "--http-port=" + http));
-      init.addAll(List.of(options.split(" ", -1)));
-      Path out = folder.resolve("init.out");
-      int code =
-          new ProcessBuilder(init)
-              .redirectInput(Files.writeString(folder.resolve("init.in"), input).toFile())
-              .redirectErrorStream(true)
-              .redirectOutput(out.toFile())
-              .start()
-              .waitFor();
-      assertThat(code).as(Files.readString(out)).isZero();
-      List<String> run =
-          new ArrayList<>(
-              List.of(
-                  PROGRAM,
-                  "run",
-                  "--config.file=" + dir.resolve("ring-daemon.yaml"),
-                  "--set=locks.enabled=true"));
-      if (hasVoters) {
-        run.add("--set=rings.default.leader_election.patience=4");
-      }
-      cluster.nodes.add(new DaemonProcess(name, http, port, folder, List.of(), usual -> run));
-      return Files.readString(out);
+    private void add(String number, int port, String options) throws Exception {
+      String locks = "--set=locks.enabled=true";
+      String[] settings = hasVoters ? new String[] {locks, Commands.PATIENT} : new String[] {locks};
+      Commands.init(cluster, "host-" + number, port, options, settings);
     }
 
     /** Asks a daemon that doesn't lead, so that everything travels between the hosts. */
@@ -158,20 +120,13 @@ class SnapshotIT {
 
     /** Waits for a leader. Apostrophes in the body stand for quotes. */
     private HttpResponse<String> ask(String method, String path, String body) throws Exception {
-      HttpRequest request =
-          cluster
-              .nodes
-              .get(0)
-              .to(path)
-              .timeout(SOON)
-              .header("Authorization", "Bearer " + Files.readString(token).strip())
-              .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
-              .build();
-      return cluster.await(
-          SOON,
-          path,
-          () -> HTTP.send(request, HttpResponse.BodyHandlers.ofString()),
-          it -> it.statusCode() < 500);
+      DaemonProcess node = cluster.nodes.get(0);
+      HttpResponse<String> answer =
+          node.decided(
+              node.to(method, path, body.replace('\'', '"'))
+                  .header("Authorization", "Bearer " + Files.readString(token).strip()));
+      assertThat(answer.statusCode()).as(answer::body).isLessThan(500);
+      return answer;
     }
 
     private JsonNode json(String method, String path, String body) throws Exception {
@@ -249,7 +204,6 @@ class SnapshotIT {
       return held.iterator().next().asDouble() / 1e3;
     }
 
-    /** Kills the daemons. */
     @Override
     public void close() {
       cluster.close();

@@ -2,12 +2,12 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.harness.StoreProcess;
 import io.ringdaemon.feature.snapshots.SnapshotFiles;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ class StoreRestoreIT {
   @ValueSource(strings = {"etcd", "consul"})
   void everyHostWarnsUntilTheNoteIsDeleted(String kind) throws Exception {
     try (StoreProcess store = StoreProcess.start(kind, folder);
-        Cluster cluster = new Cluster(folder)) {
+        Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       List<String> options = new ArrayList<>(List.of("--set=rings.default.heartbeat_period=1s"));
       store.settings().forEach(option -> options.add("--set=rings.default.kvstore." + option));
       DaemonProcess first = cluster.add("first", DaemonProcess.freePort(), options);
@@ -73,7 +73,7 @@ class StoreRestoreIT {
   @Test
   void epochsThatWereAheadOfTheClockAreNotRepeated() throws Exception {
     try (StoreProcess store = StoreProcess.start("etcd", folder);
-        Cluster cluster = new Cluster(folder)) {
+        Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       List<String> options = new ArrayList<>(List.of("--set=locks.enabled=true"));
       store.settings().forEach(option -> options.add("--set=rings.default.kvstore." + option));
       DaemonProcess node = cluster.add("first", DaemonProcess.freePort(), options);
@@ -114,28 +114,17 @@ class StoreRestoreIT {
 
   private static List<Long> nextEpochAndIndex(Cluster cluster, DaemonProcess node)
       throws Exception {
-    for (var request :
-        List.of(
-            node.to("/api/v1/jobs/daily/begin?every=24h&now=true").POST(BodyPublishers.noBody()),
-            node.to("/v1/kv/key").PUT(BodyPublishers.noBody()))) {
-      cluster.until(
-          LONG,
-          "the store takes it",
-          () -> node.ask(request).filter(it -> it.statusCode() == 200).isPresent());
-    }
+    cluster.settled(cluster.nodes, LONG);
+    node.change("POST", "/api/v1/jobs/daily/begin?every=24h&now=true", "");
+    node.change("PUT", "/v1/kv/key", "");
     return List.of(
         node.json("/api/v1/jobs/daily").at("/runs/0/epoch").asLong(),
         node.json("/v1/kv/key").at("/0/ModifyIndex").asLong());
   }
 
-  private static void beginDailyJob(Cluster cluster, DaemonProcess node) {
-    cluster.until(
-        LONG,
-        "the job begins",
-        () ->
-            node.ask(node.to("/api/v1/jobs/daily/begin?every=24h").POST(BodyPublishers.noBody()))
-                .filter(answer -> answer.statusCode() < 300)
-                .isPresent());
+  private static void beginDailyJob(Cluster cluster, DaemonProcess node) throws Exception {
+    cluster.settled(cluster.nodes, LONG);
+    node.change("POST", "/api/v1/jobs/daily/begin?every=24h", "");
   }
 
   private static void awaitWarning(Cluster cluster, DaemonProcess node) {

@@ -2,8 +2,11 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Repeats;
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.Refusals;
 import io.ringdaemon.gossip.wire.SnappyBlock;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingCodec;
@@ -104,10 +107,11 @@ abstract class StoreScenario {
           return leader != null && !leader.equals(old.name);
         });
     assertThat(others.get(0).epoch()).isGreaterThan(epoch);
-    cluster.until( // 404: a leader or a store that answered too late has done it
-        START,
-        "the form is accepted",
-        () -> List.of(302, 404).contains(others.get(1).forget(old.name).statusCode()));
+    var forgotten =
+        Repeats.whileRefused(
+            Refusals.UNANSWERED, () -> others.get(1).forget(old.name), it -> it.body());
+    assertThat(forgotten.statusCode()).isIn(302, 404); // 404: the unanswered request has done it
+
     for (DaemonProcess node : others) {
       cluster.until(START, "it is forgotten", () -> node.instance(old.name).isEmpty());
     }
@@ -197,7 +201,7 @@ abstract class StoreScenario {
   @Test
   void aStoreThatCanNotBeReachedAtTheStartIsWaitedFor() throws Exception {
     server.stop();
-    try (Cluster late = new Cluster(folder)) {
+    try (Cluster late = EmbeddedDaemon.cluster(folder)) {
       DaemonProcess node = late.add("alone", DaemonProcess.freePort(), options("alone", "5s"));
       late.until(START, "it lives", () -> node.status("/live") == 200);
       late.until(

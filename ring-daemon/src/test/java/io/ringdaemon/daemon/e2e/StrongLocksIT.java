@@ -53,7 +53,7 @@ class StrongLocksIT {
       cluster.nodes.remove(two);
       two = start(1, ENABLED, STRONG);
       assertThat(readStrong(two, "leader").body()).contains(session);
-      await(one, "PUT", "kv/large", "x".repeat(300 << 10), it -> it.body().contains("256 KiB"));
+      assertThat(put(one, "kv/large", "x".repeat(300 << 10))).contains("256 KiB");
       cluster.until(SOON, "two voters count", () -> hasCompleteCopy(1) && hasCompleteCopy(2));
       assertThat(put(one, "kv/last", "confirmed")).startsWith("true");
 
@@ -104,7 +104,7 @@ class StrongLocksIT {
         assertThat(put(one, "kv/large/" + i, value)).startsWith("true");
       }
       assertThat(put(one, "kv/large/rest", value.substring(800))).startsWith("true");
-      await(one, "PUT", "kv/more", "x".repeat(200), it -> it.body().contains("may take 4 MiB"));
+      assertThat(put(one, "kv/more", "x".repeat(200))).contains("may take 4 MiB");
       cluster.until(SOON, "a warning", () -> two.page("/health").contains("locks is 99 % full"));
       assertThat(two.page("/metrics")).containsPattern("fullness_ratio\\{table=\"locks\"} 0\\.99");
       String session = put(two, "session/create", "{\"Checks\": []}").split("\"", -1)[3];
@@ -134,6 +134,7 @@ class StrongLocksIT {
     List<String> options = new ArrayList<>();
     options.add("--set=memberlist.join_members=" + all);
     options.add("--set=rings.default.leader_election.voters=" + all);
+    options.add(Commands.PATIENT);
     List.of(settings).forEach(setting -> options.add("--set=" + setting));
     DaemonProcess node = cluster.add("host-" + host, ports + host, options);
     cluster.until(SOON, "host-" + host + " answers", () -> node.status("/api/v1/health") == 200);
@@ -162,9 +163,8 @@ class StrongLocksIT {
     return answer.headers().firstValue("X-Ring-Daemon-Locks").orElse("");
   }
 
-  /** Repeats it after status 500, as Consul's clients do. */
-  private String put(DaemonProcess node, String path, String body) {
-    return await(node, "PUT", path, body, it -> it.statusCode() != 500).body();
+  private static String put(DaemonProcess node, String path, String body) throws Exception {
+    return node.decided(node.to("PUT", "/v1/" + path, body)).body();
   }
 
   private HttpResponse<String> await(

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -287,7 +288,7 @@ class ThreeDaemonsIT {
   @Test
   void anIslandOfTheSameLabelMergesAfterJoinAndOneOfAnotherNeverDoes() throws Exception {
     DaemonProcess one = cluster.nodes.get(0);
-    try (Cluster islands = new Cluster(folder)) {
+    try (Cluster islands = EmbeddedDaemon.cluster(folder)) {
       DaemonProcess two = islands.add("two", DaemonProcess.freePort(), List.of());
       DaemonProcess stranger =
           islands.add(
@@ -301,15 +302,7 @@ class ThreeDaemonsIT {
           START,
           "ACTIVE",
           () -> stranger.json(instances + "stranger").path("state").asString("").equals("ACTIVE"));
-      ProcessBuilder join =
-          new ProcessBuilder(
-                  Path.of(System.getProperty("project.root"), "scripts/ring-daemon").toString(),
-                  "join",
-                  "--url=http://127.0.0.1:" + two.httpPort,
-                  "127.0.0.1:" + one.gossipPort)
-              .inheritIO();
-      // A handshake with a node that stands still times out.
-      islands.until(START, "join connects", () -> join.start().waitFor() == 0);
+      assertThat(Commands.run(two, "join 127.0.0.1:" + one.gossipPort)).startsWith("0 ");
       List<DaemonProcess> merged = new ArrayList<>(cluster.nodes);
       merged.add(two);
       cluster.settled(merged, START);

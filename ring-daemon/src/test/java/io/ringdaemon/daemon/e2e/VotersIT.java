@@ -27,7 +27,7 @@ class VotersIT {
   private static final String WORK = "--lease=3m -- sh -c 'echo $$ >>starts; exec sleep 900'";
 
   @TempDir Path folder;
-  private final int ports = FreePorts.run(2 * HOSTS);
+  private final int ports = FreePorts.run(HOSTS);
   private Cluster cluster;
   private Programs programs;
 
@@ -76,7 +76,7 @@ class VotersIT {
           .contains("use --force");
       assertThat(run(0, remove + " --force")).startsWith("0 ").contains("will be lost");
       awaitVoters(0);
-      cluster.until(SOON, "pools work", () -> run(0, "pool cameras --add=yard").startsWith("0 "));
+      changePool("--add=yard");
     }
   }
 
@@ -91,11 +91,11 @@ class VotersIT {
         });
   }
 
-  private void startWork() throws IOException {
-    cluster.until(SOON, "the pool exists", () -> run(0, "pool cameras --count=2").startsWith("0 "));
+  private void startWork() throws Exception {
+    changePool("--count=2");
     for (String command :
         List.of("work cameras " + WORK, "job scheduler " + WORK, "register cache -- sleep 900")) {
-      programs.start(cluster.nodes.get(0), line(0, command));
+      programs.startAsWorker(cluster.nodes.get(0), "ring-daemon " + command);
     }
     cluster.until(
         SOON, "all work runs", () -> starts().size() == 3 && run(1, "rings").contains("cache"));
@@ -119,39 +119,23 @@ class VotersIT {
   }
 
   private void join(int host) throws IOException {
-    assertThat(
-            programs.run(
-                cluster.nodes.get(0), "ring-daemon init --print-token --dir=host-0 >token"))
-        .startsWith("0 ");
-    init(host, "--join <token");
+    init(host, "--join");
   }
 
   private void init(int host, String options) throws IOException {
     String name = "host-" + host;
-    int http = ports + HOSTS + host;
-    String line =
-        "ring-daemon init --dir=%s --node-name=%s --address=%s --http-port=%d %s"
-            .formatted(config(host).getParent(), name, address(host), http, options);
-    assertThat(programs.result(programs.start(http, line))).startsWith("0 ");
-    DaemonProcess node =
-        new DaemonProcess(
-            name,
-            http,
-            ports + host,
-            folder,
-            List.of(),
-            usual -> List.of(usual.get(0), "run", file(host).strip()));
-    cluster.nodes.add(node);
+    DaemonProcess node = Commands.init(cluster, name, ports + host, options);
     cluster.until(SOON, name + " is ready", () -> node.status("/ready") == 200);
   }
 
-  private static String line(int host, String command) {
-    return "RING_DAEMON_TOKEN_FILE=host-%d/operator.token exec ring-daemon %s"
-        .formatted(host, command);
+  private String run(int host, String command) {
+    DaemonProcess node = cluster.nodes.get(host);
+    return Commands.run(node, Commands.asOperator(node, command));
   }
 
-  private String run(int host, String command) throws IOException {
-    return programs.run(cluster.nodes.get(host), line(host, command));
+  private void changePool(String option) throws Exception {
+    DaemonProcess node = cluster.nodes.get(0);
+    Commands.change(node, Commands.asOperator(node, "pool cameras " + option));
   }
 
   private void awaitVoters(int... hosts) {

@@ -6,7 +6,6 @@ import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,15 +50,7 @@ class WaitingClientsIT {
       }
       cluster.until(SOON, "half of them wait", () -> waiting(daemon) == CLIENTS / 2);
 
-      cluster.until( // a daemon that stood still doesn't lead for a while
-          SOON,
-          "the key is written",
-          () ->
-              daemon
-                      .ask(daemon.to("/v1/kv/leader").PUT(BodyPublishers.ofString("new")))
-                      .orElseThrow()
-                      .statusCode()
-                  == 200);
+      daemon.change("PUT", "/v1/kv/leader", "new");
       for (Socket client : clients.subList(CLIENTS / 2, CLIENTS)) {
         client.setSoTimeout((int) SOON.toMillis());
         assertThat(new String(client.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))

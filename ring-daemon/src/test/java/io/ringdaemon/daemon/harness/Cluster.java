@@ -1,5 +1,7 @@
 package io.ringdaemon.daemon.harness;
 
+import static java.util.function.UnaryOperator.identity;
+
 import io.ringdaemon.Stalls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,9 +14,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.pollinterval.PollInterval;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -27,10 +32,17 @@ public final class Cluster implements AutoCloseable {
   /** What other programs of the test print, to be shown if it fails. */
   public final List<Path> otherLogs = new ArrayList<>();
 
-  private final Path folder;
+  public final Path folder;
+  private final Life.Starter starter;
 
+  /** Its daemons are processes. Prefer {@code EmbeddedDaemon.cluster} where that is enough. */
   public Cluster(Path folder) {
+    this(folder, Life::ofProcess);
+  }
+
+  public Cluster(Path folder, Life.Starter starter) {
     this.folder = folder;
+    this.starter = starter;
   }
 
   /** Starts {@code count} daemons that join each other. */
@@ -40,7 +52,11 @@ public final class Cluster implements AutoCloseable {
 
   public static Cluster of(int count, Path folder, IntSupplier httpPorts, String... options)
       throws IOException {
-    Cluster cluster = new Cluster(folder);
+    return new Cluster(folder).addJoined(count, httpPorts, options);
+  }
+
+  /** Adds ring-1, ring-2 and so on, each with all of them as seeds. */
+  public Cluster addJoined(int count, IntSupplier httpPorts, String... options) throws IOException {
     List<Integer> gossip = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       gossip.add(DaemonProcess.freePort());
@@ -48,17 +64,45 @@ public final class Cluster implements AutoCloseable {
     List<String> all = new ArrayList<>(List.of(options));
     gossip.forEach(port -> all.add("--join=127.0.0.1:" + port));
     for (int i = 0; i < count; i++) {
-      cluster.nodes.add(
-          new DaemonProcess("ring-" + (i + 1), httpPorts.getAsInt(), gossip.get(i), folder, all));
+      add("ring-" + (i + 1), httpPorts.getAsInt(), gossip.get(i), all, identity());
     }
-    return cluster;
+    return this;
   }
 
   public DaemonProcess add(String name, int gossipPort, List<String> options) throws IOException {
-    DaemonProcess node =
-        new DaemonProcess(name, DaemonProcess.freePort(), gossipPort, folder, options);
+    return add(name, DaemonProcess.freePort(), gossipPort, options, identity());
+  }
+
+  private DaemonProcess add(
+      String name,
+      int httpPort,
+      int gossipPort,
+      List<String> options,
+      UnaryOperator<List<String>> started)
+      throws IOException {
+    var node = new DaemonProcess(name, httpPort, gossipPort, folder, options, started, starter);
     nodes.add(node);
     return node;
+  }
+
+  /** Adds a daemon that can be killed or frozen, even if the others run in the test's JVM. */
+  public DaemonProcess addProcess(String name, int gossipPort, List<String> options)
+      throws IOException {
+    var node = new DaemonProcess(name, DaemonProcess.freePort(), gossipPort, folder, options);
+    nodes.add(node);
+    return node;
+  }
+
+  /** Adds the daemon that {@code init} has set up with these ports, in the folder of its name. */
+  public DaemonProcess addConfigured(
+      String name, int httpPort, int gossipPort, List<String> options) throws IOException {
+    String config = "--config.file=" + folder.resolve(name).resolve("ring-daemon.yaml");
+    return add(
+        name,
+        httpPort,
+        gossipPort,
+        List.of(),
+        usual -> Stream.concat(Stream.of(usual.get(0), "run", config), options.stream()).toList());
   }
 
   public DaemonProcess node(String name) {
@@ -83,7 +127,7 @@ public final class Cluster implements AutoCloseable {
         () -> {
           for (DaemonProcess node : some) {
             List<String> active = new ArrayList<>();
-            node.ring()
+            node.json("/api/v1/rings/default?loaded=true")
                 .path("instances")
                 .forEach(
                     one -> {
@@ -101,7 +145,7 @@ public final class Cluster implements AutoCloseable {
             since.set(System.nanoTime());
           }
           return leader != null
-              && (leader.equals(lowestTokenOwner(some.get(0).ring()))
+              && (leader.equals(some.get(0).lowestTokenOwner())
                   || System.nanoTime() - since.get() > STAYS.toNanos());
         });
   }
@@ -163,7 +207,7 @@ public final class Cluster implements AutoCloseable {
   public DaemonProcess lastingLeader(Duration limit) {
     Callable<String> leadingOwner =
         () -> {
-          String owner = lowestTokenOwner(nodes.get(0).ring());
+          String owner = nodes.get(0).lowestTokenOwner();
           return owner.equals(agreedLeader(nodes)) ? owner : "";
         };
     return node(
@@ -185,13 +229,24 @@ public final class Cluster implements AutoCloseable {
 
   /** Waits for a condition; how long it took. A failure shows the end of every log. */
   public Duration until(Duration limit, String what, Callable<Boolean> condition) {
+    return poll(limit, what, Cluster::pause, condition);
+  }
+
+  /** The same with short pauses, for a duration that is reported. */
+  public Duration measure(Duration limit, String what, Callable<Boolean> condition) {
+    return poll(
+        limit, what, (polls, last) -> Duration.ofMillis(Math.min(20L * polls, 100)), condition);
+  }
+
+  private Duration poll(
+      Duration limit, String what, PollInterval pauses, Callable<Boolean> condition) {
     long began = System.nanoTime();
     try {
       Awaitility.await(what)
           .ignoreExceptionsInstanceOf(NoSuchElementException.class) // a daemon answered too late
           .atMost(limit)
           .pollDelay(Duration.ZERO)
-          .pollInterval(Cluster::pause)
+          .pollInterval(pauses)
           .until(condition);
     } catch (ConditionTimeoutException late) {
       throw new AssertionError("not within " + limit + ": " + what + "\n" + logs(), late);
@@ -201,7 +256,7 @@ public final class Cluster implements AutoCloseable {
 
   /** Short waits end promptly, and long ones leave the processors to the daemons. */
   private static Duration pause(int polls, Duration last) {
-    return Duration.ofMillis(Math.min(20L * polls, 100));
+    return Duration.ofMillis(Math.min(10L * polls, 500));
   }
 
   /**
@@ -209,35 +264,26 @@ public final class Cluster implements AutoCloseable {
    * stand still for a second, and then another one leads.
    */
   public void lasting(Duration duration, String what, Callable<Boolean> condition) {
-    Duration limit = Duration.ofMinutes(3);
-    Stalls.repeatIfStalled(Duration.ofMillis(500), 
+    Stalls.repeatIfStalled(
+        Duration.ofMillis(500),
         () -> {
-          until(limit, what, condition);
-          long since = System.nanoTime();
-          until(
-              limit,
-              what + " for " + duration,
-              () -> {
-                if (!condition.call()) {
-                  throw new AssertionError("did not stay so: " + what + "\n" + logs());
-                }
-                return System.nanoTime() - since >= duration.toNanos();
-              });
+          until(Duration.ofMinutes(3), what, condition);
+          always(duration, what, condition);
         });
   }
 
-  /** Checks again and again for {@code duration} that something stays so. */
+  /** Checks again and again for {@code duration} that something stays so, without a break. */
   public void always(Duration duration, String what, Callable<Boolean> condition) {
-    try {
-      Awaitility.await(what)
-          .pollDelay(Duration.ZERO)
-          .pollInterval(Duration.ofMillis(100))
-          .during(duration)
-          .atMost(duration.plusSeconds(5))
-          .until(condition);
-    } catch (ConditionTimeoutException broken) {
-      throw new AssertionError("did not stay so: " + what + "\n" + logs(), broken);
-    }
+    long since = System.nanoTime();
+    measure(
+        duration.plusMinutes(1),
+        what + " for " + duration,
+        () -> {
+          if (!condition.call()) {
+            throw new AssertionError("did not stay so: " + what + "\n" + logs());
+          }
+          return System.nanoTime() - since >= duration.toNanos();
+        });
   }
 
   public String logs() {
@@ -247,9 +293,11 @@ public final class Cluster implements AutoCloseable {
     return all.toString();
   }
 
+  /** Ends all daemons, and fails if one has logged an exception. */
   @Override
   public void close() {
-    nodes.forEach(DaemonProcess::killNow);
+    nodes.forEach(DaemonProcess::discard);
     nodes.forEach(DaemonProcess::close);
+    nodes.forEach(node -> DaemonLog.assertNoException(node.log));
   }
 }

@@ -1,6 +1,9 @@
 package io.ringdaemon.daemon.harness;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Repeats;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -13,12 +16,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A real {@code ring-daemon run} on loopback, started by the launcher; its pid is the JVM's. */
+/** A real {@code ring-daemon run} on loopback. By default each {@link Life} is a process. */
 public final class DaemonProcess implements AutoCloseable {
   public static final JsonMapper JSON = JsonMapper.builder().build();
   private static final Path ROOT = Path.of(System.getProperty("project.root"));
@@ -34,7 +38,8 @@ public final class DaemonProcess implements AutoCloseable {
   public final Path dataDir;
   public final Path log;
   private final List<String> command;
-  private Process process;
+  private final Life.Starter starter;
+  private Life life;
 
   public DaemonProcess(String name, int httpPort, int gossipPort, Path folder, List<String> options)
       throws IOException {
@@ -54,6 +59,19 @@ public final class DaemonProcess implements AutoCloseable {
       List<String> options,
       UnaryOperator<List<String>> started)
       throws IOException {
+    this(name, httpPort, gossipPort, folder, options, started, Life::ofProcess);
+  }
+
+  DaemonProcess(
+      String name,
+      int httpPort,
+      int gossipPort,
+      Path folder,
+      List<String> options,
+      UnaryOperator<List<String>> started,
+      Life.Starter starter)
+      throws IOException {
+    this.starter = starter;
     this.name = name;
     this.httpPort = httpPort;
     this.gossipPort = gossipPort;
@@ -87,47 +105,61 @@ public final class DaemonProcess implements AutoCloseable {
 
   /** Starts it, anew after {@link #kill}. */
   public void start() throws IOException {
-    process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
+    life = starter.start(command, log);
   }
 
   public long pid() {
-    return process.pid();
+    return life.pid();
   }
 
   public boolean running() {
-    return process.isAlive();
+    return !life.exitCode().isDone();
   }
 
-  /** SIGTERM, without starting another process for it. */
+  /** SIGTERM, without waiting. */
   public void terminate() {
-    process.destroy();
+    signal("TERM");
   }
 
   /** SIGKILL, without waiting. */
   public void killNow() {
-    process.destroyForcibly();
+    signal("KILL");
   }
 
-  public void kill() throws InterruptedException {
-    process.destroyForcibly();
-    process.waitFor(10, TimeUnit.SECONDS);
+  public void kill() {
+    killNow();
+    end();
   }
 
-  /** SIGTERM, STOP or CONT. */
-  public void signal(String signal) throws IOException, InterruptedException {
-    new ProcessBuilder("kill", "-" + signal, Long.toString(pid())).start().waitFor();
+  public void signal(String signal) {
+    life.signal(signal);
   }
 
   /** Waits for the end; its exit code. */
-  public int end() throws InterruptedException {
-    if (!process.waitFor(60, TimeUnit.SECONDS)) {
-      throw new AssertionError(name + " does not end\n" + tail());
+  public int end() {
+    try {
+      return life.exitCode().copy().orTimeout(1, TimeUnit.MINUTES).join();
+    } catch (CompletionException failure) {
+      throw new AssertionError(name + " does not end\n" + tail(), failure);
     }
-    return process.exitValue();
+  }
+
+  /** Asks again only while no leader decides. The answer can be any other error. */
+  public HttpResponse<String> decided(HttpRequest.Builder request) throws Exception {
+    HttpRequest patient = request.timeout(Duration.ofMinutes(3)).build();
+    return Repeats.whileRefused(
+        Refusals.UNDECIDED,
+        () -> HTTP.send(patient, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8)),
+        answer -> answer.statusCode() < 500 ? "" : answer.body());
+  }
+
+  /** Makes a change that must succeed, and returns the answer. */
+  public String change(String method, String path, String body) throws Exception {
+    HttpResponse<String> answer = decided(to(method, path, body));
+    assertThat(answer.statusCode())
+        .as(() -> path + ": " + answer.body() + tail())
+        .isBetween(200, 204);
+    return answer.body();
   }
 
   public Optional<HttpResponse<String>> ask(HttpRequest.Builder request)
@@ -144,6 +176,12 @@ public final class DaemonProcess implements AutoCloseable {
 
   public HttpRequest.Builder to(String path) {
     return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + path));
+  }
+
+  public HttpRequest.Builder to(String method, String path, String json) {
+    return to(path)
+        .header("Content-Type", "application/json")
+        .method(method, HttpRequest.BodyPublishers.ofString(json));
   }
 
   /** A page's text; empty when it can't be reached. */
@@ -185,6 +223,10 @@ public final class DaemonProcess implements AutoCloseable {
     return json("/api/v1/rings/default/leader").path("leaderId").asString("");
   }
 
+  String lowestTokenOwner() throws InterruptedException {
+    return json("/api/v1/rings/default/leader").path("lowestTokenOwner").asString("");
+  }
+
   public long epoch() throws InterruptedException {
     return json("/api/v1/rings/default/leader").path("epoch").asLong(0);
   }
@@ -193,12 +235,8 @@ public final class DaemonProcess implements AutoCloseable {
     return json("/api/v1/rings/default/leader").path("isLeader").asBoolean(false);
   }
 
-  /** Makes an instance read-only or not; whether that was done. */
-  public boolean readOnly(String id, boolean on) throws InterruptedException {
-    HttpRequest.Builder change =
-        to("/api/v1/rings/default/instances/" + id + "/read-only")
-            .PUT(HttpRequest.BodyPublishers.ofString(Boolean.toString(on)));
-    return ask(change).filter(answer -> answer.statusCode() / 100 == 2).isPresent();
+  public void readOnly(String id, boolean on) throws Exception {
+    change("PUT", "/api/v1/rings/default/instances/" + id + "/read-only", Boolean.toString(on));
   }
 
   public HttpResponse<String> forget(String id) throws InterruptedException {
@@ -247,9 +285,14 @@ public final class DaemonProcess implements AutoCloseable {
     }
   }
 
+  void discard() {
+    life.discard();
+  }
+
   /** Returns once it has ended: until then it could write to a folder that is being deleted. */
   @Override
   public void close() {
-    process.destroyForcibly().onExit().join();
+    discard();
+    end();
   }
 }

@@ -103,7 +103,7 @@ public final class FiveHosts implements AutoCloseable {
         daemons.forEach(daemon -> logs.append(daemon.tail()));
         throw new AssertionError(logs);
       }
-      TimeUnit.MILLISECONDS.sleep(50);
+      TimeUnit.MILLISECONDS.sleep(250); // each question starts a program
     }
   }
 

@@ -1,5 +1,8 @@
 package io.ringdaemon.daemon.harness;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.Repeats;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,27 +75,13 @@ public final class HostDaemon implements AutoCloseable {
     }
   }
 
-  /** Makes an instance read-only or not, through this one; whether that was done. */
-  public boolean readOnly(String id, boolean on) throws InterruptedException {
-    try {
-      hosts.ask(
-          host,
-          "curl",
-          "-sS",
-          "--fail",
-          "--noproxy",
-          "*",
-          "--max-time",
-          "10",
-          "-X",
-          "PUT",
-          "-d",
-          Boolean.toString(on),
-          API + "/instances/" + id + "/read-only");
-      return true;
-    } catch (IOException late) {
-      return false;
-    }
+  /** Makes an instance read-only or not, through this one. */
+  public void readOnly(String id, boolean on) throws Exception {
+    String put =
+        "curl -sS --noproxy '*' --max-time 60 -X PUT -d %s %s/instances/%s/read-only"
+            .formatted(on, API, id);
+    assertThat(Repeats.whileRefused(Refusals.UNDECIDED, () -> hosts.ask(host, "sh", "-c", put)))
+        .isEmpty();
   }
 
   public String leader() throws InterruptedException {

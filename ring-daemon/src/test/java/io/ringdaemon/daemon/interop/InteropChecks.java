@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Repeats;
 import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
@@ -277,7 +278,8 @@ final class InteropChecks implements AutoCloseable {
 
   /** After a stall, dskit and the daemon may have read different versions of the ring. */
   private String alike(String key, RingOptions options, DaemonProcess daemon) {
-    return Stalls.callAgainIfStalled(Duration.ofMillis(500), 
+    return Stalls.callAgainIfStalled(
+        Duration.ofMillis(500),
         () -> {
           ReferenceAnswers answers = ReferenceAnswers.of(store, key, options, folder);
           try {
@@ -324,8 +326,13 @@ final class InteropChecks implements AutoCloseable {
     List<String> ask = ReferenceAnswers.onKey("partitions", store, PARTS);
     List<String> theirs = ReferenceAnswers.run(ask, folder.resolve("partitions"));
     List<String> found = ourPartitions(theirs);
-    for (int tries = 1; tries < 5 && !found.equals(theirs); tries++) {
-      theirs = ReferenceAnswers.run(ask, folder.resolve("partitions"));
+    for (int tries = 1; tries < Stalls.MAX_ATTEMPTS && !found.equals(theirs); tries++) {
+      List<String> later = ReferenceAnswers.run(ask, folder.resolve("partitions"));
+      assertThat(later)
+          .as("the ring has changed, or these are wrong: %s", found)
+          .isNotEqualTo(theirs);
+      Repeats.report("the partition ring has changed between the two readers");
+      theirs = later;
       found = ourPartitions(theirs);
     }
     assertThat(found).isEqualTo(theirs);

@@ -86,8 +86,8 @@ final class TrackerChecks implements AutoCloseable {
         store.kind(),
         "each takes over when the other's replica is silent",
         () -> {
-          Duration here = cluster.until(LIMIT, "we elect b", () -> ours("theirs", "b"));
-          Duration there = cluster.until(LIMIT, "Cortex elects a", () -> cortex("ours", "a"));
+          Duration here = cluster.measure(LIMIT, "we elect b", () -> ours("theirs", "b"));
+          Duration there = cluster.measure(LIMIT, "Cortex elects a", () -> cortex("ours", "a"));
           // The new replicas keep sending. Otherwise the old ones would be elected again.
           cluster.until(
               LIMIT, "Cortex drops a", () -> ours("theirs", "b") && !cortex("theirs", "a"));

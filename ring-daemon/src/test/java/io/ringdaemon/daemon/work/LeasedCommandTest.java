@@ -34,7 +34,8 @@ class LeasedCommandTest {
   }
 
   private LeasedCommand start(List<String> command, Grace grace) throws IOException {
-    return Stalls.callAgainIfStalled(Duration.ofSeconds(1), 
+    return Stalls.callAgainIfStalled(
+        Duration.ofSeconds(1),
         () -> {
           out = Files.createTempFile(folder, "out", "");
           Map<String, String> environment = Map.of("LEADER_EPOCH", "7", "OUT", out.toString());

@@ -8,9 +8,7 @@ import io.ringdaemon.daemon.console.FakeDaemon;
 import io.ringdaemon.daemon.console.ManualTicker;
 import io.ringdaemon.daemon.work.Renewal;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.function.Supplier;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,8 +60,7 @@ class CronRunTest {
     daemon.answer("POST /api/v1/jobs/j/renew", 200, after(delay, "{'leaseMillis':15000}"));
     var job = new JobClient(daemon.client(ticker), "j", "");
 
-    // On a busy machine a request may time out.
-    Renewal renewal = Awaitility.await().ignoreExceptions().until(job::renew, Objects::nonNull);
+    Renewal renewal = job.renew();
 
     assertThat(((Renewal.Granted) renewal).overdue()).isTrue();
   }

@@ -292,7 +292,8 @@ class ReceiverTest {
     assertThat(delivered(client(Duration.ofMinutes(1), server.url())))
         .isTrue(); // loads the classes
 
-    Stalls.repeatIfStalled(Duration.ofMillis(200), 
+    Stalls.repeatIfStalled(
+        Duration.ofMillis(200),
         () -> assertThat(oneConnectionIsEnough(server, Duration.ofMillis(300))).isTrue());
   }
 

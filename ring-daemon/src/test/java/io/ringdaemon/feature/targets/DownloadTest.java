@@ -36,7 +36,8 @@ class DownloadTest {
 
       failure("http://127.0.0.1:" + FreePorts.one(), Duration.ofMinutes(1)); // loads the classes
 
-      Stalls.repeatIfStalled(Duration.ofMillis(200),  // the time can be up before the connection is made
+      Stalls.repeatIfStalled(
+          Duration.ofMillis(200), // the time can be up before the connection is made
           () -> {
             assertThat(failure("http://127.0.0.1:" + server.getLocalPort(), SHORT))
                 .isEqualTo("no answer within 300 ms");

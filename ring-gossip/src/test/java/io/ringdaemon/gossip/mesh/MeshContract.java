@@ -205,7 +205,8 @@ public abstract class MeshContract {
   void aNodeAloneStartsWithoutWaitingForItsSeeds() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String seed = "127.0.0.1:" + silent.getLocalPort();
-      Stalls.repeatIfStalled(Duration.ofSeconds(1), 
+      Stalls.repeatIfStalled(
+          Duration.ofSeconds(1),
           () -> {
             try (RealNode a = node("a", seed)) {
               assertThat(a.mesh.problems().toString())

@@ -152,7 +152,8 @@ final class GoMembers {
         RealNode b = node("b", a.port());
         GoMember go2 = new GoMember(program, packets, "go2", b.port())) {
       Set<String> all = Set.of("a", "b", "go1", "go2");
-      Stalls.repeatIfStalled(Duration.ofMillis(300), 
+      Stalls.repeatIfStalled(
+          Duration.ofMillis(300),
           () -> {
             say(
                 "all see all",

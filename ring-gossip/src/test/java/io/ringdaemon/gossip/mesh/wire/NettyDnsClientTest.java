@@ -127,7 +127,8 @@ class NettyDnsClientTest {
 
   /** Asks again if a stall has used up the 2 s of a query, since answers may be missing then. */
   private static <T> CompletionStage<T> inTime(Supplier<CompletionStage<T>> lookup) {
-    return Stalls.callAgainIfStalled(Duration.ofSeconds(1), 
+    return Stalls.callAgainIfStalled(
+        Duration.ofSeconds(1),
         () -> {
           long began = System.nanoTime();
           CompletionStage<T> answer = lookup.get();
