@@ -434,10 +434,16 @@ public final class LeasedCommand implements AutoCloseable {
    */
   public boolean end() {
     Moment began = Moment.now();
-    Duration left = lease.untilTerm().plus(grace.usual).minus(lease.asked().age());
+    Duration left = untilKill();
     terminate();
-    emptied = group.killAfter(Collections.min(List.of(left, grace.early)).minus(began.age()));
+    emptied = group.killAfter(left.minus(began.age()));
     return emptied;
+  }
+
+  /** How long the command may take if it is told to stop now. */
+  Duration untilKill() {
+    Duration left = lease.untilTerm().plus(grace.usual).minus(lease.asked().age());
+    return Collections.min(List.of(left, grace.early));
   }
 
   /**

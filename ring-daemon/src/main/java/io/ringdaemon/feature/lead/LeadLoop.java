@@ -130,10 +130,7 @@ final class LeadLoop {
             "RING",
             leases.ring());
     work.say("This node is the leader (epoch " + turn.epoch() + "). Starting the command.");
-    return work.run(
-            environment,
-            new Renewal.Granted(turn.asked(), LeaseTimes.LOCAL),
-            () -> renew(turn.epoch()))
+    return work.run(environment, turn.forCommand(), () -> renew(turn.epoch()))
         .filter(ended -> ended.stopped().isEmpty() || once || work.toldToEnd())
         .map(ended -> OptionalInt.of(ended.exitCode()))
         .orElse(OptionalInt.empty());
@@ -142,7 +139,7 @@ final class LeadLoop {
   private Renewal renew(long epoch) {
     LeaseClient.Lease next = leases.ask(LeaseTimes.REQUEST_TIMEOUT);
     return next.epoch() == epoch
-        ? new Renewal.Granted(next.asked(), LeaseTimes.LOCAL)
+        ? next.forCommand()
         : new Renewal.Refused(next.granted() ? "the epoch has changed." : next.reason());
   }
 

@@ -7,8 +7,10 @@ import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.daemon.work.Moment;
+import io.ringdaemon.daemon.work.Renewal;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.text.Printable;
+import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
 import java.util.UUID;
 import tools.jackson.databind.JsonNode;
@@ -30,6 +32,10 @@ final class LeaseClient {
   record Lease(Moment asked, long epoch, String leader, Duration pause, String reason) {
     boolean granted() {
       return epoch > 0;
+    }
+
+    Renewal.Granted forCommand() {
+      return new Renewal.Granted(asked, LeaseTimes.LOCAL);
     }
   }
 

@@ -2,7 +2,10 @@ package io.ringdaemon.daemon.work;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Safety;
 import io.ringdaemon.Stalls;
+import io.ringdaemon.daemon.console.ManualTicker;
+import io.ringdaemon.daemon.console.Ticker;
 import io.ringdaemon.daemon.process.ProcessGroup;
 import io.ringdaemon.daemon.work.LeasedCommand.Grace;
 import io.ringdaemon.time.LeaseTimes;
@@ -13,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -24,6 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real processes; deadlines are generous but for the one that is the point. */
 class LeasedCommandTest {
+  private static final String IGNORES_TERM = "trap '' TERM; echo >$OUT; exec sleep 600";
+
   @TempDir Path folder;
 
   private Path out;
@@ -34,22 +40,16 @@ class LeasedCommandTest {
   }
 
   private LeasedCommand start(List<String> command, Grace grace) throws IOException {
-    return Stalls.callAgainIfStalled(
-        Duration.ofSeconds(1),
-        () -> {
-          out = Files.createTempFile(folder, "out", "");
-          Map<String, String> environment = Map.of("LEADER_EPOCH", "7", "OUT", out.toString());
-          try {
-            return LeasedCommand.start(
-                LeasedCommand.Kind.SERVICE,
-                command,
-                environment,
-                grace,
-                lease(Moment.now(), Duration.ofMinutes(1)));
-          } catch (LeasedCommand.NotStartedInTime busy) {
-            throw new AssertionError(busy);
-          }
-        });
+    return start(command, grace, lease(Moment.now(), Duration.ofMinutes(1)), System.getenv("PATH"));
+  }
+
+  /** As an item's command, which has a minute to start. */
+  private LeasedCommand start(List<String> command, Grace grace, Renewal.Granted lease, String path)
+      throws IOException {
+    out = Files.createTempFile(folder, "out", "");
+    Map<String, String> environment =
+        Map.of("LEADER_EPOCH", "7", "OUT", out.toString(), "PATH", path);
+    return LeasedCommand.start(LeasedCommand.Kind.ITEM, command, environment, grace, lease);
   }
 
   private static Renewal.Granted lease(Moment asked, Duration left) {
@@ -110,49 +110,113 @@ class LeasedCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutRenewalItGetsKillBeforeItsLeaseIsOver() throws Exception {
-    Stalls.repeatIfStalled(Duration.ofMillis(300), this::handlesTermBeforeKill);
-  }
-
-  /** A stall may leave the command no time between the two signals. */
-  private void handlesTermBeforeKill() throws Exception {
-    try (LeasedCommand command =
-        start("trap 'echo TERM' TERM; echo; while :; do sleep 0.1; done")) {
+    try (Stalls stalls = new Stalls();
+        LeasedCommand command = start(IGNORES_TERM)) {
       until("it runs", () -> out().contains("\n"));
       Moment asked = Moment.now();
+
       command.renewed(lease(asked, LeaseTimes.LOCAL));
-      assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+
+      assertKilledWithin(LeaseTimes.LOCAL, asked, exitTime(command), stalls);
       assertThat(asked.age()).isGreaterThan(Duration.ofMillis(1700));
-      assertThat(out()).isEqualTo("\nTERM\n");
       assertThat(command.process().exitValue()).isEqualTo(128 + 9);
       assertThat(command.lapsed()).isTrue();
     }
   }
 
   @Test
-  void renewedItGoesOn() throws Exception {
-    for (int attempt = 1; !goesOn(); attempt++) {
-      assertThat(attempt).as("attempts in which this thread renewed too late").isLessThan(10);
+  @Tag("slow")
+  void endKillsItBeforeItsLeaseIsOverWithoutTheWatchdog() throws Exception {
+    try (Stalls stalls = new Stalls();
+        LeasedCommand command = start(IGNORES_TERM)) {
+      until("it runs", () -> out().contains("\n"));
+      long minuteAhead = Moment.now().uptime() + 6_000; // only the watchdog reads it
+      Moment asked = new Moment(Ticker.SYSTEM, System.nanoTime(), minuteAhead);
+      command.renewed(lease(asked, LeaseTimes.LOCAL));
+      Future<Long> exited = exitTime(command);
+
+      command.end();
+
+      assertKilledWithin(LeaseTimes.LOCAL, asked, exited, stalls);
     }
   }
 
-  /** Whether it was renewed in time. */
-  private boolean goesOn() throws Exception {
-    try (LeasedCommand command = start("while :; do sleep 0.1; done")) {
-      Moment last = Moment.now();
+  private static Future<Long> exitTime(LeasedCommand command) {
+    return command.process().onExit().thenApply(process -> System.nanoTime());
+  }
+
+  private static void assertKilledWithin(
+      Duration lease, Moment asked, Future<Long> exited, Stalls stalls) throws Exception {
+    Duration taken = Duration.ofNanos(exited.get(1, TimeUnit.MINUTES) - asked.nanos());
+    Duration lost = stalls.lostSince(asked.nanos());
+    Safety.check(
+        () -> assertThat(taken).as("the machine has lost %s", lost).isLessThan(lease.plus(lost)));
+  }
+
+  /** ScriptDeadlinesTest shows what the watchdog does with these lines. */
+  @ParameterizedTest
+  @CsvSource({
+    "leader, 3, grace 180, until 1120 1180, until 2120 2180, 1800",
+    "service, 15, grace 560, until 2320 2880, until 3320 3880, 5600",
+    "cron, 60, grace 1000, until 6820 7820, until 7820 8820, 10000"
+  })
+  void itsDeadlinesCountFromTheRequest(
+      String kind, long seconds, String graceLine, String first, String renewed, long earlyMillis)
+      throws Exception {
+    String recorder =
+        "#!/bin/sh\n[ \"$3\" != watchdog ] || exec head -n 3 >$OUT\nexec /bin/sh \"$@\"\n";
+    assertThat(Files.writeString(folder.resolve("sh"), recorder).toFile().setExecutable(true))
+        .isTrue();
+    Grace grace =
+        switch (kind) {
+          case "leader" -> Grace.LEADER;
+          case "cron" -> Grace.CRON;
+          default -> Grace.ofService(Duration.ofSeconds(5));
+        };
+    Ticker ticker = new ManualTicker();
+    Duration length = Duration.ofSeconds(seconds);
+    Renewal.Granted lease = lease(new Moment(ticker, ticker.nanoTime(), 1000), length);
+    try (LeasedCommand command =
+        start(List.of("true"), grace, lease, folder + ":" + System.getenv("PATH"))) {
+      ticker.pause(Duration.ofSeconds(10));
+      command.renewed(lease(new Moment(ticker, ticker.nanoTime(), 2000), length));
+
+      until("three lines", () -> out().lines().count() == 3);
+      assertThat(out().lines()).containsExactly(graceLine, first, renewed);
+      assertThat(command.untilKill()).hasMillis(earlyMillis);
+      ticker.pause(length.minus(LeaseTimes.TERM_BEFORE_END));
+      assertThat(command.overdue()).isTrue();
+      ticker.pause(grace.usual());
+      assertThat(command.untilKill()).isZero();
+    }
+  }
+
+  @Test
+  void withoutProcTheAgeOfTheRequestIsSubtracted() {
+    Ticker ticker = new ManualTicker();
+    Moment asked = new Moment(ticker, ticker.nanoTime(), -1);
+    ticker.pause(Duration.ofSeconds(1));
+    assertThat(asked.line(Duration.ofSeconds(3), Duration.ofSeconds(4)))
+        .isEqualTo("left 200 300\n");
+  }
+
+  /** TERM is due 1.2 s after a renewal, so each has almost a second to spare. */
+  @Test
+  @Tag("slow")
+  void renewedItGoesOn() {
+    Stalls.repeatIfStalled(Duration.ofMillis(800), this::goesOn);
+  }
+
+  private void goesOn() throws Exception {
+    try (LeasedCommand command = start("exec sleep 600")) {
       for (int i = 0; i < 16; i++) {
+        assertThat(renews(command, Moment.now()) && command.process().isAlive()).isTrue();
         TimeUnit.MILLISECONDS.sleep(200);
-        Moment asked = Moment.now();
-        boolean running = renews(command, asked) && command.process().isAlive();
-        if (last.age().compareTo(Duration.ofMillis(900)) >= 0) {
-          return false;
-        }
-        assertThat(running).isTrue();
-        last = asked;
       }
       command.end();
-      assertThat(gone(command.process().pid())).isTrue();
-      return true;
+      Safety.check(() -> assertThat(gone(command.process().pid())).isTrue());
     }
   }
 

@@ -31,6 +31,8 @@ class LeaseClientTest {
 
     assertThat(lease.epoch()).isEqualTo(7);
     assertThat(lease.asked().nanos()).isLessThanOrEqualTo(daemon.lastRequestAt());
+    assertThat(lease.forCommand().asked()).isEqualTo(lease.asked());
+    assertThat(lease.forCommand().left()).hasSeconds(3);
   }
 
   @Test

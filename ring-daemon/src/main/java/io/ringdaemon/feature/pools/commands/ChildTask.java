@@ -202,7 +202,7 @@ final class ChildTask implements ItemTask {
   }
 
   /** The moment is read first, so that the watchdog's deadline is never too late. */
-  private Renewal.Granted lease(Item item) {
+  Renewal.Granted lease(Item item) {
     return new Renewal.Granted(Moment.now(), item.leaseLeft().plus(watch.postponed));
   }
 }

@@ -17,20 +17,29 @@ import org.junit.jupiter.api.io.TempDir;
 class ChildTaskTest {
   @TempDir Path folder;
 
+  private static ChildTask task(List<String> command, Duration lease) {
+    return new ChildTask(
+        "cameras", command, lease, Grace.ofService(Duration.ZERO), Guard.none(), false, line -> {});
+  }
+
   private void run(String data, String script) throws Exception {
     List<String> command = List.of("sh", "-c", script, folder.resolve("out").toString());
-    var task =
-        new ChildTask(
-            "cameras",
-            command,
-            LeaseTimes.DEFAULT,
-            Grace.ofService(Duration.ZERO),
-            Guard.none(),
-            false,
-            line -> {});
+    ChildTask task = task(command, LeaseTimes.DEFAULT);
     try (FakePool pool = new FakePool(item -> item.await(Duration.ofMinutes(5)))) {
       Item item = pool.grant("door", data);
       task.run(item);
+    }
+  }
+
+  @Test
+  void aChildIsKilledASecondBeforeItsItemMoves() throws Exception {
+    try (FakePool pool = new FakePool(item -> item.await(Duration.ofMinutes(5)))) {
+      Item item = pool.grant("door");
+      assertThat(task(List.of(), LeaseTimes.DEFAULT).lease(item).left())
+          .isEqualTo(item.leaseLeft());
+      assertThat(task(List.of(), LeaseTimes.MIN).lease(item).left())
+          .isEqualTo(item.leaseLeft().plus(LeaseTimes.TERM_BEFORE_END));
+      assertThat(LeaseTimes.KILL_AFTER_TERM.plusSeconds(1)).isLessThan(ChildTask.STOP_MARGIN);
     }
   }
 

@@ -1,0 +1,42 @@
+package io.ringdaemon.feature.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.Repeats;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.FakeDaemon;
+import io.ringdaemon.daemon.console.ManualTicker;
+import io.ringdaemon.daemon.work.Renewal;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class JobClientTest {
+  @Test
+  void aServicesLeaseCountsFromBeforeTheRequest() throws Exception {
+    ManualTicker ticker = new ManualTicker();
+    try (FakeDaemon daemon = new FakeDaemon()) {
+      daemon.answer(
+          "POST /api/v1/jobs/scheduler/renew",
+          200,
+          () -> {
+            ticker.pause(Duration.ofSeconds(1));
+            return "{'leaseMillis':15000}";
+          });
+      JobClient job = new JobClient(daemon.client(ticker), "scheduler", "");
+
+      var lease = (Renewal.Granted) Repeats.whileRefused("No answer from", () -> renew(job));
+
+      assertThat(lease.asked().age()).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+      assertThat(lease.left()).hasSeconds(15);
+    }
+  }
+
+  /** The request times out after 0.6 s of real time. */
+  private static Renewal renew(JobClient job) {
+    try {
+      return job.renew();
+    } catch (CommandFailure failure) {
+      return new Renewal.Refused(failure.toString());
+    }
+  }
+}
