@@ -79,6 +79,19 @@ func eventually(t *testing.T, what string, condition func() bool) {
 	}
 }
 
+// expectBy fails unless the condition holds soon after a deadline on the lease clock.
+// It counts short sleeps instead of reading the clock, so that a stall of the machine uses up only one of them.
+func expectBy(t *testing.T, deadline time.Duration, what string, condition func() bool) {
+	t.Helper()
+	time.Sleep(deadline - leaseClock())
+	for sleeps := 0; !condition(); sleeps++ {
+		if sleeps == 120 {
+			t.Fatal(what, " is late by more than ", leaseClock()-deadline)
+		}
+		time.Sleep(5 * time.Millisecond)
+	}
+}
+
 func next[T any](t *testing.T, values <-chan T) T {
 	t.Helper()
 	select {

@@ -46,6 +46,7 @@ func TestOnceWaitsForItsTurnRenewsItAndReportsTheEnd(t *testing.T) {
 	renewal, renewed := verb(t, "renew", s.others)
 	expect(t, renewed.Get("holder"), asked.Get("holder"))
 	renewal.refuse(503, "busy")
+	expectBy(t, leaseClock()+time.Second, "the next renewal", func() bool { return len(s.others) > 0 })
 	verb(t, "renew", s.others)
 	finish <- nil
 	end, _ := verb(t, "end", s.others)
@@ -160,7 +161,7 @@ func TestEachWarningOfTheDaemonIsLoggedOnce(t *testing.T) {
 
 func TestARunThatStoodStillSaysSoAlthoughTheDaemonDoesNot(t *testing.T) {
 	logs := captureLog(t)
-	for _, pause := range []time.Duration{0, 55 * time.Second} {
+	for _, pause := range []time.Duration{0, 30*time.Second + time.Millisecond} {
 		run := jobRun{daemon: daemonsOf(answering(t, 204, ""))[0], log: slog.Default(), renewed: leaseClock() - pause}
 		run.end(patient(t), nil)
 	}

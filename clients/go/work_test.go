@@ -204,16 +204,32 @@ func TestAListHasNamesAndItemsWithData(t *testing.T) {
 func TestAnItemsContextEndsWithTheLeaseWhileTheDaemonIsSilent(t *testing.T) {
 	s := newScripted(t)
 	items, _ := s.work(patient(t), WorkOptions{})
+	var asked time.Duration
 	for len(items) == 0 { // on a slow machine, the lease has ended before the answer arrives
 		select {
 		case request := <-s.renewals:
+			asked = leaseClock()
 			request.grantDoor(500)
 		case <-time.After(time.Millisecond):
 		}
 	}
-	next(t, next(t, items).ctx.Done())
+	item := next(t, items)
+	expectBy(t, asked+500*time.Millisecond, "the end of the context", func() bool { return item.ctx.Err() != nil })
 	for !strings.Contains(next(t, s.renewals).body, `"previous"`) {
 	}
+}
+
+func TestAnItemsLeaseCountsFromBeforeTheRequest(t *testing.T) {
+	s := newScripted(t)
+	items, _ := s.work(patient(t), WorkOptions{})
+	request := next(t, s.renewals)
+	latest := leaseClock() + 10*time.Minute
+	request.grantDoor(600_000)
+	expect(t, max(0, next(t, items).leaseEnd()-latest), "0s")
+}
+
+func TestASuspensionIsNoticedEarlyInTheStopTime(t *testing.T) {
+	expect(t, maxWorkerSleep <= defaultStopTime/4, "true")
 }
 
 func TestAWorkerRejoinsWithoutPreviousWhileACallHangs(t *testing.T) {

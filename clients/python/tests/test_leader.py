@@ -279,9 +279,9 @@ class Once(HttpCase):
 
     def test_a_run_that_stood_still_says_so_although_the_daemon_does_not(self) -> None:
         with mock.patch("ringdaemon._once._lease_clock", return_value=0) as clock, self.assertLogs("ringdaemon", "WARNING") as logs:
-            ringdaemon.once("report", lambda: clock.configure_mock(return_value=55), 60)
+            ringdaemon.once("report", lambda: clock.configure_mock(return_value=30.001), 60)
         [line] = logs.output
-        self.assertRegex(line, "wasn't renewed for 55 s.*keeps the GIL")
+        self.assertRegex(line, "wasn't renewed for 30 s.*keeps the GIL")
 
     def assert_given_back(self, reason: str) -> None:
         [end] = self.queries("end")

@@ -36,6 +36,7 @@ class OnceTest {
   private final List<String> requests = new CopyOnWriteArrayList<>();
   private final AtomicLong now = new AtomicLong();
   private final Semaphore renewals = new Semaphore(0);
+  private volatile Duration renewalPause = Duration.ZERO;
   private volatile String answer = "{\"epoch\":7}";
   private volatile Consumer<String> onRequest = path -> {};
 
@@ -65,6 +66,7 @@ class OnceTest {
             now::get,
             pause -> {
               if (pause.toSeconds() > 0) {
+                renewalPause = pause;
                 return renewals.tryAcquire() ? Duration.ZERO : HOUR;
               }
               now.addAndGet(pause.toNanos());
@@ -211,7 +213,7 @@ class OnceTest {
   }
 
   @Test
-  void anOverlappedRunGoesOnAndIsLoggedOnce() throws Exception {
+  void anOverlappedRunIsStillRenewedEverySecondAndIsLoggedOnce() throws Exception {
     IOException overlapped = refusal("{\"detail\":\"A later run began on b.\"}");
     CountDownLatch renewed = new CountDownLatch(3);
     onRequest =
@@ -228,6 +230,7 @@ class OnceTest {
       assertThat(once().run(() -> assertThat(renewed.await(1, TimeUnit.MINUTES)).isTrue()))
           .isTrue();
       assertThat(log.count("may overlap with another run: A later run began on b.")).isOne();
+      assertThat(renewalPause).hasSeconds(1);
     }
   }
 
@@ -237,10 +240,10 @@ class OnceTest {
       once()
           .run(
               () -> {
-                now.addAndGet(Duration.ofSeconds(55).toNanos());
+                now.addAndGet(Duration.ofMillis(30_001).toNanos());
                 answer = "{\"warning\":\"Another run began.\"}";
               });
-      assertThat(log.count("report: its run wasn't renewed for 55 s")).isOne();
+      assertThat(log.count("report: its run wasn't renewed for 30 s")).isOne();
       assertThat(log.count("report: Another run began.")).isOne();
     }
   }

@@ -93,8 +93,11 @@ class WorkerTest {
       case "leave" -> session.leave();
       default -> assertThat(words[1]).isEqualTo("tick");
     }
+    boolean sleeps = words[1].equals("tick") && session.advanceAt() > now;
+    List<WorkerSession.Action> due = session.advance(now);
+    assertThat(sleeps && !due.isEmpty()).as("the timer would have slept at %d", now).isFalse();
     Stream<String> actions =
-        session.advance(now).stream()
+        due.stream()
             .map(
                 it ->
                     it.kind().name().toLowerCase(Locale.ROOT) + " " + it.item() + ":" + it.epoch());
@@ -202,6 +205,8 @@ class WorkerTest {
     assertThat(clock.millis()).isEqualTo(5);
     wall.addAndGet(20_000);
     assertThat(clock.millis()).isEqualTo(20_005);
+    wall.addAndGet(500);
+    assertThat(clock.millis()).isEqualTo(20_505);
   }
 
   @Test
