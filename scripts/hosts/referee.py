@@ -3,6 +3,7 @@ a pool, "once", "job", "lead" and a registered service, in Java, Python and Go. 
 docs/dev/referee.md has the rules."""
 
 import argparse
+import itertools
 import random
 import subprocess
 import sys
@@ -13,6 +14,8 @@ from referee_cluster import BrokenPromise, Cluster, Setup, say
 from referee_events import CLOCK_EVENTS, Events, draw_items
 from referee_store import Consul, Etcd
 from referee_store_events import StoreEvents
+
+FIRST_EVENT = "freeze-work"  # so that even the shortest run depends on a watchdog
 
 
 def main() -> None:
@@ -40,20 +43,21 @@ def main() -> None:
     setup = Setup(options.patience, not (options.two_hosts or store), store, options.fallbacks, options.locks, own_clocks)
     chance, cluster = random.Random(options.seed), Cluster(setup)
     events = StoreEvents(cluster, chance, store) if store else Events(cluster, chance)
-    if unknown := {*(options.events or []), *options.without} - events.by_name.keys():
-        parser.error(f"no event {', '.join(unknown)}; there are: {' '.join(events.by_name)}")
+    by_name = events.by_name | {FIRST_EVENT: cluster.freeze_work}
+    if unknown := {*(options.events or []), *options.without} - by_name.keys():
+        parser.error(f"no event {', '.join(unknown)}; there are: {' '.join(by_name)}")
     begin("go", "javac", "su", "tc", *(["etcd", "etcdctl", "openssl"] if options.store == "etcd" else []), own_clocks=own_clocks)
     say(f"seed {options.seed}")
     done = []
     try:
         cluster.start(draw_items(chance))
         deadline = time.monotonic() + 60 * options.minutes
-        for name in options.events or events.draw(options.without):
+        for name in options.events or itertools.chain({FIRST_EVENT}.difference(options.without), events.draw(options.without)):
             if time.monotonic() > deadline:
                 break
             say(name)
             done.append(name)
-            events.by_name[name]()
+            by_name[name]()
             cluster.recover()
     except (BrokenPromise, subprocess.SubprocessError, TimeoutError) as broken:
         say(f"FAILED with seed {options.seed} after {' '.join(done) or 'the start'}:\n{broken}")
@@ -64,7 +68,8 @@ def main() -> None:
     rules = cluster.rules
     say(
         f"all checks held through {len(done)} events and {sum(it.begins for it in rules.progress.values())} tasks. "
-        f"{rules.excused_meetings} met a frozen one after its lease. The longest rest without a warning took {rules.longest_silent_rest:.0f} s"
+        f"{rules.excused_meetings} met a frozen one after its lease. The longest rest without a warning took {rules.longest_silent_rest:.0f} s. "
+        f"{cluster.repeats} refused commands were repeated"
     )
     if options.two_hosts:
         say(f"{rules.begins_in_splits} tasks began under the weaker rules of a split")

@@ -2,8 +2,10 @@
 This also says what must be true of them once the faults have ended."""
 
 import json
+import os
 import re
 import shutil
+import signal
 import threading
 import time
 from base64 import b64decode
@@ -14,6 +16,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from network import FOLDER, Host
+from referee_errors import passing_refusal, unexpected_exceptions
 from referee_host import LOCK_CLIENTS, PROGRAMS, RefereeHost, build_programs
 from referee_rules import MERGE_TIME, STOP_TIME, Line, Rules, Work
 from referee_store import Store
@@ -74,6 +77,7 @@ class Cluster:
         self.added_rings: list[str] = []
         self.full_pools: dict[str, int] = {}  # how many items each pool of ballast has
         self.full_keys = 0  # how many keys of ballast the strong locks have
+        self.repeats = 0  # how many commands and requests were refused at first
         self._edits = 0  # the value of KEY; PAUSED_JOB is paused while it is odd
         # These last until the cluster has recovered from an event.
         self.damaged: dict[Path, bool] = {}  # the files that the referee has damaged, and whether a warning is still due
@@ -174,7 +178,11 @@ class Cluster:
         self.run(host, "jobs", PAUSED_JOB, "--pause" if self._edits % 2 else "--resume")
 
     def _set_key(self, host: RefereeHost) -> None:
-        self.wait_out(lambda: "" if host.request("PUT", KEY, self._edits, timeout=30, prefix="") == (200, True) else f"{host.name} refuses {KEY}")
+        def refusal() -> str:
+            status, answer = host.request("PUT", KEY, self._edits, timeout=30, prefix="")
+            return "" if (status, answer) == (200, True) else f"status {status}: {answer}"
+
+        self.repeat_while_refused(f"PUT {KEY} on {host.name}", refusal)
 
     def set_list(self, host: RefereeHost, items: Items) -> None:
         with self._rules_lock:
@@ -196,10 +204,34 @@ class Cluster:
             nonlocal output
             done = host.command(*words, typed=typed)
             output = done.stdout
-            return f'"{" ".join(words)}" on {host.name} exits with {done.returncode}: {output}' if done.returncode else ""
+            return f"exit code {done.returncode}: {output}" if done.returncode else ""
 
-        self.wait_out(refusal)
+        self.repeat_while_refused(f"{' '.join(words)} on {host.name}", refusal)
         return output
+
+    def repeat_while_refused(self, what: str, attempt: Callable[[], str]) -> None:
+        """attempt() returns its error, if any. Only the refusals that referee_errors.py names for the first word of "what" are repeated."""
+        is_reported = False
+
+        def obstacle() -> str:
+            nonlocal is_reported
+            if not (error := attempt()):
+                return ""
+            if not (refusal := passing_refusal(what.split()[0], error)):
+                raise BrokenPromise(f"{what} fails, and referee_errors.py names no such refusal: {error}")
+            if not is_reported:
+                is_reported = True
+                self._report_repeat(f"{what}: {refusal}")
+            return f"{what} fails with {error}"
+
+        self.wait_out(obstacle)
+
+    def _report_repeat(self, text: str) -> None:
+        self.repeats += 1
+        say(f"  repeats {text}")
+        if folder := os.environ.get("TEST_REPORT"):
+            with open(Path(folder, "repeats"), "a") as report:
+                report.write(f"referee: {text}\n")
 
     def wait_out(self, obstacle: Callable[[], str]) -> None:
         """Waits until obstacle() names nothing."""
@@ -224,6 +256,22 @@ class Cluster:
         with self._rules_lock:
             began = time.time()
             self.rules.frozen(stop(), began)
+
+    def freeze_work(self) -> None:
+        """The commands of "work" ignore SIGTERM. While it is frozen, only their watchdogs' SIGKILL keeps them from meeting their successors."""
+        commands: list[Line] = []
+
+        def no_command() -> str:
+            applications = {it.pid for host in self.hosts for it in host.processes.values()}
+            tasks = filter(None, map(self.holder, self.items))
+            commands[:] = [it for it in tasks if it.pid not in applications and Path(f"/proc/{it.pid}").exists()]
+            return "" if commands else '"work" has no item'
+
+        self.wait_out(no_command)
+        task = commands[0]
+        say(f"  freezes work on {task.host}, which has {task.work}")
+        next(it for it in self.hosts if it.name == task.host).processes["work"].send_signal(signal.SIGSTOP)
+        self.wait_out(lambda: f"{task.work} stays with {task}" if self.holder(task.work) == task and not self._is_blamed(task.work) else "")
 
     def split(self) -> None:
         """Until the cluster has recovered, the hosts may not know what the other does. With voters or a store that excuses nothing."""
@@ -302,6 +350,7 @@ class Cluster:
                 host.boot()
         since = time.time()
         self.wait_out(lambda: self._follow_warnings() or self._resting(since) or next(filter(None, map(self._fault_of, self.hosts)), ""))
+        check_logs()
         self.damaged, self._outvoted, self._was_restored, self._losses = {}, (), False, ""
         with self._rules_lock:
             now = time.time()
@@ -466,6 +515,13 @@ class Cluster:
                         self.rules.health(any(status for status, _ in answers.values()) and not problems, now)
         finally:
             self.rules.violations.append("the referee has stopped watching")
+
+
+def check_logs() -> None:
+    """Also those of hosts that were replaced."""
+    for log in sorted(FOLDER.glob("*/daemon.log")):
+        if record := next(unexpected_exceptions(log.read_text(errors="replace")), ""):
+            raise BrokenPromise(f"the daemon of {log.parent.name} has logged an exception:\n{record}")
 
 
 def warnings_in(health: Any) -> list[Any]:

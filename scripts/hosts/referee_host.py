@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from network import FOLDER, PROGRAM, ROOT, Host
+from referee_errors import OLDER_RELEASE, THIS_BUILD
 
 SOURCES = ROOT / "scripts/hosts/programs"
 BUILT = FOLDER / "programs"
@@ -74,6 +75,8 @@ class RefereeHost(Host):
 
     def run_daemon(self) -> None:
         """With a higher priority, because all programs of all hosts start at once after a blackout, and a leader that stalls steps down."""
+        with open(self.folder / "daemon.log", "a") as log:
+            log.write(THIS_BUILD if self.launcher == PROGRAM else OLDER_RELEASE)
         env = ["nice", "-n", "-5", *(self.own_clock() if self.has_own_clock else ["env"])]
         self.start("daemon", *env, f"RUNTIME_DIRECTORY={self.folder}", self.launcher, "run", f"--config.file={self.config}", *self._options)
 

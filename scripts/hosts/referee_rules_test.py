@@ -2,6 +2,12 @@
 
 import unittest
 
+from referee_errors import (
+    OLDER_RELEASE,
+    THIS_BUILD,
+    passing_refusal,
+    unexpected_exceptions,
+)
 from referee_rules import Line, Rules, Work
 
 
@@ -149,6 +155,21 @@ class RulesTest(unittest.TestCase):
         self.assertEqual(self.rules.violations, [])
         self.write(130, "begin", 130, pid=1, work="daily", asked=130)
         self.assert_violated("in the same period")
+
+
+class ErrorsTest(unittest.TestCase):
+    def test_only_named_refusals_are_repeated(self) -> None:
+        self.assertEqual(passing_refusal("pool", "The leader hasn't decided: nobody leads now."), "The leader hasn't decided")
+        self.assertTrue(passing_refusal("voters", "Not finished: the list isn't saved yet."))
+        self.assertFalse(passing_refusal("pool", "Not finished: the list isn't saved yet."))
+        self.assertFalse(passing_refusal("voters", "Not finished: Something went wrong. See this daemon's log."))
+
+    def test_only_a_fault_or_an_older_release_excuses_a_stack_trace(self) -> None:
+        bug = "2026-01-01T00:00:00.000Z ERROR loop a task failed\njava.lang.IllegalStateException\n\tat A.b(A.java:1)\n"
+        full = bug + "Caused by: java.io.IOException: No space left on device\n"
+        uncaught = 'Exception in thread "a" java.lang.NullPointerException\n\tat A.b(A.java:1)\n'
+        log = OLDER_RELEASE + bug + THIS_BUILD + bug + full + uncaught
+        self.assertEqual(list(unexpected_exceptions(log)), [bug, uncaught])
 
 
 if __name__ == "__main__":

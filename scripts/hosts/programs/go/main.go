@@ -1,6 +1,6 @@
 // Without arguments, this is the referee's application in Go, which does the same as app.py.
 //
-// With the arguments WORK and EPOCH, it is the command of "work", "job" and "lead": one task, until SIGTERM.
+// With the arguments WORK and EPOCH, it is the command of "work", "job" and "lead": one task, until it is stopped.
 // A third argument is the time at which its cron line began, and makes it end after a second.
 package main
 
@@ -122,7 +122,10 @@ func command(ctx context.Context, work string, numbers []string) error {
 	if len(numbers) > 1 {
 		return task(work, forASecond(), epoch, must(strconv.ParseInt(numbers[1], 10, 64)))
 	}
-	// Every second command is too slow to stop, and needs SIGKILL when its lease ends.
+	if os.Getenv("POOL_ITEM") != "" { // only SIGKILL ends a command of "work"
+		return task(work, func() bool { return true }, epoch, 0)
+	}
+	// Every second other command is too slow to stop, and needs SIGKILL when its lease ends.
 	stopping, stop := context.WithCancel(context.Background())
 	defer stop()
 	context.AfterFunc(ctx, func() { time.AfterFunc(time.Duration(os.Getpid()%2)*8*time.Second, stop) })
