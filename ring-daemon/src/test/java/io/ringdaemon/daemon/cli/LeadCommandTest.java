@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.FakeDaemon;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -84,13 +84,10 @@ class LeadCommandTest {
             LeasedCommand.Grace.LEADER,
             new PrintWriter(err));
     var lease = new Renewal.Granted(Moment.now(), Duration.ofMinutes(1));
-    Optional<LeasedWork.Ended> ended = Optional.empty();
-    while (ended.isEmpty()) {
-      ended = work.run(Map.of(), lease, () -> lease);
-    }
+    LeasedWork.Ended ended = run(work, lease, () -> lease);
 
-    assertThat(ended.get().leftBehind()).isNotEmpty();
-    assertThat(err.toString()).contains("left processes behind: " + ended.get().leftBehind());
+    assertThat(ended.leftBehind()).isNotEmpty();
+    assertThat(err.toString()).contains("left processes behind: " + ended.leftBehind());
   }
 
   @Test
@@ -185,10 +182,16 @@ class LeadCommandTest {
           return granted;
         };
     var first = new Renewal.Granted(Moment.now(ticker), lease);
-    Optional<LeasedWork.Ended> ended = Optional.empty();
-    while (ended.isEmpty()) {
-      ended = work.run(Map.of(), first, renewal);
-    }
+    run(work, first, renewal);
     assertThat(renewals).hasValue(3);
+  }
+
+  private static LeasedWork.Ended run(
+      LeasedWork work, Renewal.Granted lease, Supplier<Renewal> renewal) {
+    return Stalls.callAgainIfStalled(
+        Duration.ofSeconds(1),
+        () ->
+            work.run(Map.of(), lease, renewal)
+                .orElseThrow(() -> new AssertionError("it didn't start within 2 s")));
   }
 }

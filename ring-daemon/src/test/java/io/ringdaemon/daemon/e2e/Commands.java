@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.Repeats;
@@ -27,7 +28,8 @@ final class Commands {
   private Commands() {}
 
   static String run(DaemonProcess node, String line) {
-    Outcome outcome = Outcome.of(words(line + " --url=http://127.0.0.1:" + node.httpPort));
+    String[] words = words(line + " --url=http://127.0.0.1:" + node.httpPort);
+    Outcome outcome = assertTimeoutPreemptively(SOON, () -> Outcome.of(words), line);
     return outcome.code() + " " + outcome.err() + outcome.out();
   }
 

@@ -6,7 +6,6 @@ import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.console.FakeDaemon;
 import io.ringdaemon.daemon.console.ManualTicker;
-import io.ringdaemon.daemon.work.Renewal;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -52,17 +51,6 @@ class CronRunTest {
 
     assertThat(run(daemon.url()).err()).contains("No leader.");
     assertThat(ticker.elapsed()).isBetween(Duration.ofSeconds(360), Duration.ofSeconds(370));
-  }
-
-  @Test
-  void aLeaseCountsFromBeforeItsRequest() {
-    Duration delay = Duration.ofSeconds(14);
-    daemon.answer("POST /api/v1/jobs/j/renew", 200, after(delay, "{'leaseMillis':15000}"));
-    var job = new JobClient(daemon.client(ticker), "j", "");
-
-    Renewal renewal = job.renew();
-
-    assertThat(((Renewal.Granted) renewal).overdue()).isTrue();
   }
 
   private Outcome run(String url) {

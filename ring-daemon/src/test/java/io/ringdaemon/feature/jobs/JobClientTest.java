@@ -19,14 +19,15 @@ class JobClientTest {
           "POST /api/v1/jobs/scheduler/renew",
           200,
           () -> {
-            ticker.pause(Duration.ofSeconds(1));
+            ticker.pause(Duration.ofSeconds(14));
             return "{'leaseMillis':15000}";
           });
       JobClient job = new JobClient(daemon.client(ticker), "scheduler", "");
 
       var lease = (Renewal.Granted) Repeats.whileRefused("No answer from", () -> renew(job));
 
-      assertThat(lease.asked().age()).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+      assertThat(lease.asked().age()).isGreaterThanOrEqualTo(Duration.ofSeconds(14));
+      assertThat(lease.overdue()).isTrue();
       assertThat(lease.left()).hasSeconds(15);
     }
   }

@@ -25,12 +25,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The lease of a lock, in a fake etcd whose answers each take a second of virtual time. */
 @Tag("slow")
-@Execution(ExecutionMode.CONCURRENT) // each test has its own server, and mostly waits
 class EtcdLeaseTest {
   private final SteppedLoop loop = new SteppedLoop();
   private final List<String> requests = new CopyOnWriteArrayList<>();
