@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.assembly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Safety;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.store.etcd.EtcdServer;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
@@ -145,6 +147,16 @@ class RingChangesTest {
     Awaitility.await().atMost(Duration.ofMinutes(2)).untilAsserted(assertion);
   }
 
+  /** Only the cause may take a while: the change must be refused from the start. */
+  private static void awaitRefusal(Callable<String> change, String status, String cause) {
+    eventually(
+        () -> {
+          String answer = change.call();
+          Safety.check(() -> assertThat(answer).startsWith(status));
+          assertThat(answer).contains(cause);
+        });
+  }
+
   @AfterEach
   void stop() {
     hosts.forEach(Host::stop);
@@ -228,12 +240,11 @@ class RingChangesTest {
       Host second = new Host().start(DEFAULT, stored);
       String cause = "the ring stored shows other daemons: host-0";
       assertThat(second.ask("POST", JOB, "")).startsWith("404").contains(cause);
-      eventually(() -> assertThat(second.ask("PUT", POOL, LIST)).startsWith("503").contains(cause));
+      awaitRefusal(() -> second.ask("PUT", POOL, LIST), "503", cause);
       assertThat(second.ask("POST", CANDIDATE + "second", RENEWAL))
           .startsWith("503")
           .contains(cause);
-      eventually(
-          () -> assertThat(second.ask("PUT", KEY, "second")).startsWith("500").contains(cause));
+      awaitRefusal(() -> second.ask("PUT", KEY, "second"), "500", cause);
       assertThat(second.ask("POST", "/api/v1/rings/default/leader/lease?holder=a", ""))
           .contains(cause);
       assertThat(second.health()).contains(cause, "join_members", "join_through_store");

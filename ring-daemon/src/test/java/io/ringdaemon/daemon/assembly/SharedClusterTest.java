@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.assembly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.LoopbackConfig;
+import io.ringdaemon.Safety;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Site;
@@ -275,7 +276,8 @@ final class SharedClusterTest {
         .untilAsserted(
             () -> {
               done("mail", job + "renew?holder=a", "");
-              assertThat(ask("shop", job + "begin?holder=b&wait=0s")).startsWith("409 ");
+              Safety.check(
+                  () -> assertThat(ask("shop", job + "begin?holder=b&wait=0s")).startsWith("409 "));
               assertThat(notices("shop-service")).hasSize(1);
             });
   }

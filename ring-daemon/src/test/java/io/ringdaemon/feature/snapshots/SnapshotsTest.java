@@ -1,12 +1,15 @@
 package io.ringdaemon.feature.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.LoopbackConfig;
+import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.assembly.Daemon;
 import io.ringdaemon.daemon.assembly.Startup;
 import io.ringdaemon.daemon.cli.Outcome;
+import io.ringdaemon.daemon.harness.Refusals;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRun;
@@ -21,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -97,12 +99,15 @@ class SnapshotsTest {
             .header("Authorization", "Bearer " + OPERATOR)
             .method(words[0], HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
             .build();
-    return Awaitility.await()
-        .pollDelay(Duration.ZERO)
-        .atMost(SOON)
-        .until(
-            () -> HTTP.send(sent, HttpResponse.BodyHandlers.ofString()),
-            it -> it.statusCode() < 500);
+    HttpResponse<String> answer =
+        assertDoesNotThrow(
+            () ->
+                Repeats.whileRefused(
+                    Refusals.UNDECIDED,
+                    () -> HTTP.send(sent, HttpResponse.BodyHandlers.ofString()),
+                    it -> it.statusCode() < 500 ? "" : it.body()));
+    assertThat(answer.statusCode()).as(answer::body).isLessThan(500);
+    return answer;
   }
 
   private JsonNode done(String request, String body) {
