@@ -239,12 +239,9 @@ class Events:
 
     def upgrade(self) -> None:
         """Takes the hosts back to the latest release, and upgrades them again."""
-        if self._cluster.full_keys:  # as the manual asks
-            self._cluster.full_keys = 0
-            self._is_accepted(self._victim(), "DELETE", f"/kv/{BALLAST}/?recurse", prefix="/v1")
         for launcher in (release(), PROGRAM):
             for host in self._rollout():
-                host.set_launcher(launcher)
+                host.launcher = launcher  # the latest release knows all options
                 host.restart_daemon()
 
     def switch_log(self) -> None:
