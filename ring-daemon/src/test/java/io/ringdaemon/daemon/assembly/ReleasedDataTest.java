@@ -6,7 +6,6 @@ import io.ringdaemon.FreePorts;
 import io.ringdaemon.LoopbackConfig;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -38,7 +37,6 @@ final class ReleasedDataTest {
   private static final String SAVED_VOTE = "epoch=1700000007";
 
   @TempDir Path folder;
-  private final HttpClient http = HttpClient.newHttpClient();
   private final List<Daemon> daemons = new ArrayList<>();
   private final int port = FreePorts.one();
   private final int witnessPort = FreePorts.one();
@@ -71,7 +69,7 @@ final class ReleasedDataTest {
     url = "http://" + upgraded.httpAddress();
 
     eventually(() -> assertAnswers("/api/v1/drain", "{\"drained\": true}"));
-    eventually(() -> assertThat(send("DELETE", "/api/v1/drain").statusCode()).isLessThan(300));
+    assertThat(send("DELETE", "/api/v1/drain").statusCode()).isLessThan(300);
     eventually(
         () -> {
           JsonNode leader = get("/api/v1/rings/default/leader");
@@ -87,8 +85,8 @@ final class ReleasedDataTest {
     assertThat(send("GET", "/api/v1/jobs/removed").statusCode()).isEqualTo(404);
 
     // The service "web" was running, with a stop time of an hour. Its holder keeps it.
-    eventually(() -> assertThat(post("/api/v1/jobs/web/begin?holder=new&wait=1s")).isEqualTo(409));
-    eventually(() -> assertThat(post("/api/v1/jobs/web/renew?holder=e")).isEqualTo(200));
+    assertThat(post("/api/v1/jobs/web/begin?holder=new&wait=1s")).isEqualTo(409);
+    assertThat(post("/api/v1/jobs/web/renew?holder=e")).isEqualTo(200);
   }
 
   /** The copies are new files, so none is too old to be restored. */
@@ -160,11 +158,6 @@ final class ReleasedDataTest {
   }
 
   private HttpResponse<String> send(String method, String path) throws Exception {
-    return http.send(
-        HttpRequest.newBuilder(URI.create(url + path))
-            .header("Accept", "application/json")
-            .method(method, HttpRequest.BodyPublishers.noBody())
-            .build(),
-        HttpResponse.BodyHandlers.ofString());
+    return ReleasedRequests.send(HttpRequest.newBuilder(URI.create(url + path)), method, "");
   }
 }

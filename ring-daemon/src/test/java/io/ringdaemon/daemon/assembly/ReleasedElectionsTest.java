@@ -1,10 +1,8 @@
 package io.ringdaemon.daemon.assembly;
 
-import static io.ringdaemon.daemon.assembly.ReleasedDataTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +28,7 @@ final class ReleasedElectionsTest {
     try (ReleasedHosts hosts = new ReleasedHosts("elections", folder)) {
       hosts.start("one");
       hosts.start("two");
+      hosts.awaitLeader();
 
       JsonNode first =
           renew(
@@ -57,11 +56,10 @@ final class ReleasedElectionsTest {
   }
 
   /** Only its first request has named the lease. */
-  private static JsonNode renew(ReleasedHosts hosts, String path, String fields) {
+  private static JsonNode renew(ReleasedHosts hosts, String path, String fields) throws Exception {
     String body = "{\"incarnation\": \"k3x9\", " + fields + "}";
-    AtomicReference<JsonNode> answer = new AtomicReference<>();
-    eventually(() -> answer.set(hosts.ask("POST", "/api/v1/" + path + "?wait=0s", body, 200)));
-    assertThat(answer.get().path("leaseMillis").asLong(0)).isGreaterThan(300_000);
-    return answer.get();
+    JsonNode answer = hosts.ask("POST", "/api/v1/" + path + "?wait=0s", body, 200);
+    assertThat(answer.path("leaseMillis").asLong(0)).isGreaterThan(300_000);
+    return answer;
   }
 }

@@ -13,7 +13,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -28,13 +27,17 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.GZIPInputStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A copy of the hosts "one" and "two" of a cluster of three, as a release has left them in a folder
- * of {@code released}. The copy has other ports, and its daemons run in this process.
+ * A copy of the hosts "one" and "two" of a cluster of three, or of "one" alone, as a release has
+ * left them in a folder of {@code released}. The copy has other ports, and its daemons run in this
+ * process.
  */
 final class ReleasedHosts implements AutoCloseable {
   private static final String SAVED_FOLDER = "/tmp/ring-daemon-test";
@@ -47,7 +50,6 @@ final class ReleasedHosts implements AutoCloseable {
 
   final Path saved;
   private final Path folder;
-  private final HttpClient http = HttpClient.newHttpClient();
   private final List<Daemon> daemons = new ArrayList<>();
   private final int gossipPorts = FreePorts.run(3);
   private final int httpPorts = FreePorts.run(3);
@@ -57,18 +59,25 @@ final class ReleasedHosts implements AutoCloseable {
     this.folder = folder;
     FileTime now = FileTime.from(Instant.now()); // as if the daemons had just stopped
     for (String host : List.of("one", "two")) {
+      if (!Files.exists(saved.resolve(host))) {
+        continue;
+      }
       try (Stream<Path> files = Files.walk(saved.resolve(host))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
-          Path copy = folder.resolve(saved.relativize(file));
+          Path copy = folder.resolve(saved.relativize(file).toString().replace(".gz", ""));
           Files.createDirectories(copy.getParent());
-          Files.copy(file, copy);
+          try (InputStream in = Files.newInputStream(file)) { // a log is mostly 1 MiB of zeros
+            Files.copy(file.toString().endsWith(".gz") ? new GZIPInputStream(in) : in, copy);
+          }
           Files.setLastModifiedTime(copy, now);
           Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rw-------"));
         }
       }
       Path dir = folder.resolve(host);
       for (String name : List.of(CONFIG, "init.state", "data/peers", "data/default.vote")) {
-        Files.writeString(dir.resolve(name), relocated(Files.readString(dir.resolve(name))));
+        if (Files.exists(dir.resolve(name))) {
+          relocate(dir.resolve(name));
+        }
       }
       Path state = dir.resolve("init.state"); // so that the configuration doesn't count as edited
       Files.writeString(
@@ -76,6 +85,15 @@ final class ReleasedHosts implements AutoCloseable {
           Files.readString(state)
               .replace(sha256(saved.resolve(host).resolve(CONFIG)), sha256(dir.resolve(CONFIG))));
     }
+  }
+
+  /** A checksum is renewed by the release's rule, not by the present code. */
+  private void relocate(Path file) throws IOException {
+    String text = relocated(Files.readString(file));
+    CRC32C checksum = new CRC32C();
+    checksum.update(text.replaceFirst(" ?crc32c[ =]\\w{8}\n", "").getBytes(ISO_8859_1));
+    Files.writeString(
+        file, text.replaceFirst("(?<=crc32c[ =])\\w{8}", "%08x".formatted(checksum.getValue())));
   }
 
   /** With this test's folder, ports and epoch. */
@@ -145,6 +163,19 @@ final class ReleasedHosts implements AutoCloseable {
     return JsonMapper.shared().readTree(relocated(Files.readString(saved.resolve(name))));
   }
 
+  /** Waits until "one" knows a strong leader, and returns its epoch. */
+  long awaitLeader() {
+    AtomicLong found = new AtomicLong();
+    eventually(
+        () -> {
+          JsonNode leader = ask("GET", "/api/v1/rings/default/leader", 200);
+          assertThat(leader.path("leaderId").asString("")).isNotEmpty();
+          assertThat(leader.path("strength").asString("")).isEqualTo("strong");
+          found.set(leader.path("epoch").asLong(0));
+        });
+    return found.get();
+  }
+
   /** Waits until "one" answers as it did before it was stopped. */
   void awaitSavedAnswers() throws IOException {
     read("answers.json")
@@ -159,17 +190,22 @@ final class ReleasedHosts implements AutoCloseable {
 
   /** Asks "one" as the operator, and expects {@code status}. */
   JsonNode ask(String method, String path, String body, int status) throws Exception {
-    String token = Files.readString(saved.resolve("one/operator.token")).strip();
-    HttpResponse<String> response =
-        http.send(
-            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPorts + path))
-                .header("Authorization", "Bearer " + token)
-                .timeout(Duration.ofMinutes(1))
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build(),
-            HttpResponse.BodyHandlers.ofString());
+    return askAs("one/operator.token", method, path, body, status);
+  }
+
+  /** The same with another saved token. A refusal's body, which can be plain text, is left out. */
+  JsonNode askAs(String tokenFile, String method, String path, String body, int status)
+      throws Exception {
+    String token = Files.readString(saved.resolve(tokenFile)).strip();
+    var request =
+        HttpRequest.newBuilder(URI.create(url() + path)).header("Authorization", "Bearer " + token);
+    HttpResponse<String> response = ReleasedRequests.send(request, method, body);
     assertThat(response.statusCode()).as("%s: %s", path, response.body()).isEqualTo(status);
-    return JsonMapper.shared().readTree(response.body());
+    return JsonMapper.shared().readTree(status < 400 ? response.body() : "");
+  }
+
+  String url() {
+    return "http://127.0.0.1:" + httpPorts;
   }
 
   @Override

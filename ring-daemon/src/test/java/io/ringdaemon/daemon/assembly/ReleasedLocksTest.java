@@ -1,12 +1,10 @@
 package io.ringdaemon.daemon.assembly;
 
-import static io.ringdaemon.daemon.assembly.ReleasedDataTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,37 +36,31 @@ final class ReleasedLocksTest {
         }
         hosts.start(host);
       }
+      hosts.awaitLeader();
       hosts.awaitSavedAnswers();
 
       String rival =
-          done(hosts, "PUT", "/v1/session/create", "{\"NodeChecks\": []}").path("ID").asString();
-      assertThat(done(hosts, "PUT", "/v1/kv/lead?acquire=" + rival, "")).hasToString("false");
-      assertThat(done(hosts, "PUT", "/v1/kv/lead?acquire=" + SESSION, "")).hasToString("true");
-      assertThat(done(hosts, "GET", "/v1/kv/lead", "").at("/0/ModifyIndex").asLong())
+          hosts.ask("PUT", "/v1/session/create", "{\"NodeChecks\": []}", 200).path("ID").asString();
+      assertThat(hosts.ask("PUT", "/v1/kv/lead?acquire=" + rival, 200)).hasToString("false");
+      assertThat(hosts.ask("PUT", "/v1/kv/lead?acquire=" + SESSION, 200)).hasToString("true");
+      assertThat(hosts.ask("GET", "/v1/kv/lead", 200).at("/0/ModifyIndex").asLong())
           .isGreaterThan(LOCK_INDEX);
 
       // Both jobs last ran long ago. Only the pause and the saved due time keep them from running.
       String begin = "/api/v1/jobs/%s/begin?holder=b&every=24h";
       String taken = "&due=1700000000000&next=1700086400000";
-      eventually(() -> hosts.ask("POST", begin.formatted("backup"), 409));
-      eventually(() -> hosts.ask("POST", begin.formatted("report") + taken, 409));
-      done(hosts, "POST", begin.formatted("report") + "&due=1700086400000&next=1700172800000", "");
+      hosts.ask("POST", begin.formatted("backup"), 409);
+      hosts.ask("POST", begin.formatted("report") + taken, 409);
+      hosts.ask("POST", begin.formatted("report") + "&due=1700086400000&next=1700172800000", 200);
 
       String renewal = "{\"incarnation\": \"k3x9\", \"seen\": %d, \"fallback\": \"active//one\"}";
       JsonNode worker =
-          done(
-              hosts,
+          hosts.ask(
               "POST",
               "/api/v1/pools/cameras/workers/second?wait=0s",
-              renewal.formatted(ITEMS));
+              renewal.formatted(ITEMS),
+              200);
       assertThat(worker.at("/hold/door").asLong(0)).isEqualTo(ITEMS);
     }
-  }
-
-  /** Waits for a leader, which a busy machine can lose for a moment. */
-  private static JsonNode done(ReleasedHosts hosts, String method, String path, String body) {
-    AtomicReference<JsonNode> answer = new AtomicReference<>();
-    eventually(() -> answer.set(hosts.ask(method, path, body, 200)));
-    return answer.get();
   }
 }

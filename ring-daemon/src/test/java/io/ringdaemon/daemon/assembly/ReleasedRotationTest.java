@@ -44,25 +44,22 @@ final class ReleasedRotationTest {
   void poolsAndJobsAreRestoredAndTheirProcessesGoOn() throws Exception {
     hosts.start("one");
     hosts.start("two");
+    hosts.awaitLeader();
 
     // A registration isn't on disk: its process brings it back, with the date that it was given.
     String registration =
         """
         {"incarnation": "k3x9", "port": 9000, "ttl": "10m", "registeredAt": "2023-11-14T22:14:02.065Z"}
         """;
-    eventually(
-        () -> hosts.ask("PUT", "/api/v1/rings/cache/registrations/web-1", registration, 200));
+    hosts.ask("PUT", "/api/v1/rings/cache/registrations/web-1", registration, 200);
     hosts.awaitSavedAnswers();
 
     // The worker has a lease of 10 minutes, which only its first request has named.
     String renewal = "{\"incarnation\": \"k3x9\", \"seen\": %d, \"max\": 2}".formatted(GRANT);
-    eventually(
-        () -> {
-          JsonNode answer = hosts.ask("POST", "/api/v1/pools/cameras/workers/w", renewal, 200);
-          assertThat(answer.at("/hold/door").asLong(0)).isEqualTo(GRANT);
-          assertThat(answer.at("/hold/gate").asLong(0)).isEqualTo(GRANT);
-          assertThat(answer.path("leaseMillis").asLong(0)).isGreaterThan(300_000);
-        });
+    JsonNode answer = hosts.ask("POST", "/api/v1/pools/cameras/workers/w", renewal, 200);
+    assertThat(answer.at("/hold/door").asLong(0)).isEqualTo(GRANT);
+    assertThat(answer.at("/hold/gate").asLong(0)).isEqualTo(GRANT);
+    assertThat(answer.path("leaseMillis").asLong(0)).isGreaterThan(300_000);
   }
 
   @Test

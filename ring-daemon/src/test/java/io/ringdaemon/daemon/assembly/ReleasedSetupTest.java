@@ -40,12 +40,7 @@ final class ReleasedSetupTest {
     hosts.start("one");
     hosts.start("two");
 
-    eventually(
-        () -> {
-          JsonNode leader = hosts.ask("GET", "/api/v1/rings/default/leader", 200);
-          assertThat(leader.path("strength").asString("")).isEqualTo("strong");
-          assertThat(leader.path("epoch").asLong(0)).isGreaterThan(hosts.epoch);
-        });
+    assertThat(hosts.awaitLeader()).isGreaterThan(hosts.epoch);
     String ring = "/api/v1/rings/default?tokens=true&keyHashes=mixed";
     JsonNode tokens = hosts.read("one/data/default.tokens.json").path("tokens");
     eventually(
@@ -53,12 +48,9 @@ final class ReleasedSetupTest {
     hosts.awaitSavedAnswers();
 
     // The service "web" has a lease of 10 minutes. Without one, a renewal would grant 3 s.
-    eventually(() -> hosts.ask("POST", "/api/v1/jobs/web/begin?holder=new&wait=1s", 409));
-    eventually(
-        () -> {
-          JsonNode grant = hosts.ask("POST", "/api/v1/jobs/web/renew?holder=e", 200);
-          assertThat(grant.path("leaseMillis").asLong(0)).isGreaterThan(300_000);
-        });
+    hosts.ask("POST", "/api/v1/jobs/web/begin?holder=new&wait=1s", 409);
+    JsonNode grant = hosts.ask("POST", "/api/v1/jobs/web/renew?holder=e", 200);
+    assertThat(grant.path("leaseMillis").asLong(0)).isGreaterThan(300_000);
 
     hosts.init(2, "three", "--join");
     hosts.start("three");

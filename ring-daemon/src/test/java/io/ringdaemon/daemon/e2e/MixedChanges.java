@@ -2,10 +2,10 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.assembly.ReleasedRequests;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,13 +40,13 @@ final class MixedChanges implements AutoCloseable {
   }
 
   /** Takes the first step. The pool gets a worker, or {@code status} would warn of it. */
-  void start(DaemonProcess node, Path released) throws IOException {
+  void start(DaemonProcess node, Path released) throws Exception {
     step(node);
     programs.start(node, "exec '%s' work steps --lease=3m -- sleep 3600".formatted(released));
   }
 
   /** Makes the changes of the next step through {@code node}, and checks all steps. */
-  void step(DaemonProcess node) {
+  void step(DaemonProcess node) throws Exception {
     String step = "step-" + steps.size();
     awaitStrongLocks(node);
     ask(node, "PUT", "/v1/kv/" + step, "");
@@ -73,7 +73,7 @@ final class MixedChanges implements AutoCloseable {
   }
 
   /** The last run has only just begun, so this one gets its turn only by the stored due time. */
-  private void runJob(DaemonProcess node, String holder) {
+  private void runJob(DaemonProcess node, String holder) throws Exception {
     Instant next = due.plus(Duration.ofHours(1));
     String times = "&every=1h&due=%d&next=%d".formatted(due.toEpochMilli(), next.toEpochMilli());
     ask(node, "POST", JOB + "/begin?holder=" + holder + times, "");
@@ -83,7 +83,7 @@ final class MixedChanges implements AutoCloseable {
   }
 
   /** A candidate wins through its own daemon, renews through each of the others, and leaves. */
-  private void lead(DaemonProcess own, String id) {
+  private void lead(DaemonProcess own, String id) throws Exception {
     String path = ELECTION + "/candidates/" + id;
     seen = 0;
     JsonNode won =
@@ -99,7 +99,7 @@ final class MixedChanges implements AutoCloseable {
     ask(own, "DELETE", path + "?incarnation=1", "");
   }
 
-  private JsonNode renew(DaemonProcess node, String path, String fields) {
+  private JsonNode renew(DaemonProcess node, String path, String fields) throws Exception {
     String body = "{\"incarnation\": \"1\", \"lease\": \"10m\", \"seen\": %d%s}";
     JsonNode answer =
         ask(node, "POST", path + "?wait=0s&canFallBack=true", body.formatted(seen, fields));
@@ -126,22 +126,9 @@ final class MixedChanges implements AutoCloseable {
         shown -> shown.containsAll(values));
   }
 
-  /** Repeats the request only while there is no leader or no answer. A refusal fails the test. */
-  private JsonNode ask(DaemonProcess node, String method, String path, String body) {
-    var request =
-        node.to(path)
-            .header("Content-Type", "application/json")
-            .method(method, BodyPublishers.ofString(body));
-    var response =
-        cluster
-            .await(
-                LIMIT,
-                method + " " + path,
-                () -> node.ask(request),
-                answer -> answer.filter(it -> it.statusCode() < 500).isPresent())
-            .orElseThrow();
-    assertThat(response.statusCode()).as("%s: %s", path, response.body()).isLessThan(300);
-    return DaemonProcess.JSON.readTree(response.body());
+  private static JsonNode ask(DaemonProcess node, String method, String path, String body)
+      throws Exception {
+    return ReleasedRequests.succeed(node.to(path), method, body);
   }
 
   @Override

@@ -2,10 +2,11 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Repeats;
+import io.ringdaemon.daemon.assembly.ReleasedRequests;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,7 +63,7 @@ final class MixedPools implements AutoCloseable {
   }
 
   /** Creates the pools, and starts all commands with the released program. */
-  void start() throws IOException {
+  void start() throws Exception {
     DaemonProcess one = cluster.node("one");
     create("cameras --count=" + ITEMS);
     if (hasElections) { // data makes a pool large
@@ -76,9 +77,12 @@ final class MixedPools implements AutoCloseable {
     check();
   }
 
-  private void create(String arguments) {
+  private void create(String arguments) throws Exception {
     String line = "'%s' pool %s".formatted(released, arguments);
-    cluster.until(LIMIT, line, () -> programs.run(cluster.node("one"), line).startsWith("0 "));
+    assertThat(
+            Repeats.whileRefused(
+                ReleasedRequests.NO_LEADER, () -> programs.run(cluster.node("one"), line)))
+        .startsWith("0 ");
   }
 
   private List<Process> startCommands(DaemonProcess node, Path program, String id)
@@ -93,12 +97,11 @@ final class MixedPools implements AutoCloseable {
   }
 
   /** Returns the epoch in which the test leads, or 0. A drain of its host would wait for it. */
-  private long renewTerm() throws InterruptedException {
+  private long renewTerm() throws Exception {
     DaemonProcess node = cluster.node("three");
     String body = "{\"incarnation\": \"1\", \"seen\": %d, \"lease\": \"10m\"}".formatted(seen);
     String path = "/api/v1/elections/billing/candidates/test?wait=0s";
-    var response = node.ask(node.to(path).POST(BodyPublishers.ofString(body))).orElseThrow();
-    JsonNode answer = DaemonProcess.JSON.readTree(response.body());
+    JsonNode answer = ReleasedRequests.succeed(node.to(path), "POST", body);
     seen = answer.path("version").asLong(seen);
     return answer.at("/hold/leader").asLong(0);
   }
@@ -116,7 +119,7 @@ final class MixedPools implements AutoCloseable {
     replaced.addAll(startCommands(cluster.node(host), program, "replaced"));
   }
 
-  void check() {
+  void check() throws Exception {
     for (DaemonProcess node : cluster.nodes) {
       for (String pool : pools) {
         cluster.until(LIMIT, node.name + " shows both workers of " + pool, () -> works(node, pool));
@@ -132,14 +135,13 @@ final class MixedPools implements AutoCloseable {
     assertThat(folder.resolve("twice")).as(cluster::logs).doesNotExist();
   }
 
-  private void checkElections() {
+  private void checkElections() throws Exception {
+    assertThat(renewTerm()).as("the first term of billing goes on").isEqualTo(term);
     for (DaemonProcess node : cluster.nodes) {
       cluster.until(
           LIMIT,
           node.name + " shows that the first term of billing goes on",
-          () ->
-              renewTerm() == term
-                  && node.json("/api/v1/elections/billing").at("/leader/epoch").asLong(0) == term);
+          () -> node.json("/api/v1/elections/billing").at("/leader/epoch").asLong(0) == term);
       cluster.until(
           LIMIT,
           node.name + " shows a leader and another candidate of cache",

@@ -2,6 +2,8 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Repeats;
+import io.ringdaemon.daemon.assembly.ReleasedRequests;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -119,9 +121,10 @@ final class ReleasedWorkers implements AutoCloseable {
   }
 
   /** Starts the programs with the libraries of a built checkout. */
-  void start(Path checkout, boolean hasElections) throws IOException {
+  void start(Path checkout, boolean hasElections) throws Exception {
     String create = "ring-daemon pool clients --count=3";
-    cluster.until(LIMIT, "the pool exists", () -> programs.run(node, create).startsWith("0 "));
+    assertThat(Repeats.whileRefused(ReleasedRequests.NO_LEADER, () -> programs.run(node, create)))
+        .startsWith("0 ");
     Files.writeString(folder.resolve("Work.java"), JAVA.formatted(hasElections ? JAVA_LEADS : ""));
     Files.writeString(
         folder.resolve("work.py"), PYTHON.formatted(hasElections ? PYTHON_LEADS : ""));

@@ -3,13 +3,14 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Repeats;
 import io.ringdaemon.Sample;
+import io.ringdaemon.daemon.assembly.ReleasedRequests;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.store.etcd.EtcdServer;
 import java.io.IOException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -34,8 +35,10 @@ import tools.jackson.databind.JsonNode;
  * version 1 run with voters and jobs. Those that have {@code init} also announce their restarts,
  * and exchange join tokens with the present code. Those that have pools also run workers and
  * registered processes, and those that have elections also candidates and a large pool. Those that
- * have strong locks also get {@link MixedChanges}, and change the version of all hosts at once. A
- * later release can be given with {@code -Dreleased=FILE}: its archive or its launcher.
+ * have strong locks also get {@link MixedChanges}, and change the version of all hosts at once.
+ * Those that have table logs run with them, and those that have snapshots exchange these and the
+ * pools in etcd with the present code. A later release can be given with {@code -Dreleased=FILE}:
+ * its archive or its launcher.
  */
 @Tag("slow")
 @Tag("release")
@@ -117,6 +120,8 @@ class UpgradeIT {
   private boolean hasElectionsAndLargePools;
   private boolean hasStamps;
   private boolean hasStrongLocksAndHistory;
+  private boolean hasLogs;
+  private boolean hasSnapshotsAndStores;
 
   private static Map<String, Integer> freePorts() {
     return HOSTS.stream().collect(Collectors.toMap(host -> host, host -> FreePorts.one()));
@@ -186,6 +191,8 @@ class UpgradeIT {
     hasElectionsAndLargePools = has(release, "elections");
     hasStamps = has(release, "stamped voters");
     hasStrongLocksAndHistory = has(release, "strong locks");
+    hasLogs = has(release, "table logs");
+    hasSnapshotsAndStores = has(release, "snapshots");
     try (EtcdServer etcd = EtcdServer.start(folder);
         Cluster cluster = new Cluster(folder);
         MixedJobs jobs = new MixedJobs(cluster, folder, released, hasInitAndRestarts);
@@ -221,7 +228,7 @@ class UpgradeIT {
           epoch = awaitState(cluster, before, epoch, name + " has changed to " + program);
           if (program.equals(PRESENT)) {
             anUpgradedDaemonShowsTheLevelsOfAll(cluster, cluster.node(name));
-            anOlderDaemonBlocksARestore(cluster, cluster.node(name));
+            onlyADaemonWithoutSnapshotsBlocksARestore(cluster.node(name));
           }
           if (hasPoolsAndRegistrations) {
             pools.replace(name, program);
@@ -235,6 +242,10 @@ class UpgradeIT {
           }
           if (hasStrongLocksAndHistory) {
             changes.step(cluster.node(name));
+          }
+          if (hasLogs) {
+            Path log = cluster.node(name).dataDir.resolve("default.jobs.log");
+            cluster.until(LIMIT, name + " appends to a log", () -> Files.exists(log));
           }
           if (hasJobsAndVoters && program.equals(PRESENT)) {
             votersChangeOnceAllKnowStamps(cluster, name);
@@ -256,6 +267,10 @@ class UpgradeIT {
     }
     if (hasInitAndRestarts) {
       joinTokensWorkInBothDirections();
+    }
+    if (hasSnapshotsAndStores) {
+      poolsInAStoreAndSnapshotsWorkInBothDirections();
+    } else if (hasInitAndRestarts) {
       theTokenOfAStoreAsksForALaterVersion();
     }
   }
@@ -280,7 +295,7 @@ class UpgradeIT {
   }
 
   /** In the end the list is as it was, but stamped. The release must go on with that. */
-  private void votersChangeOnceAllKnowStamps(Cluster cluster, String upgraded) {
+  private void votersChangeOnceAllKnowStamps(Cluster cluster, String upgraded) throws Exception {
     if (hasStamps || upgraded.equals(HOSTS.get(HOSTS.size() - 1))) {
       changeVoters(cluster, "remove", "\"done\"");
       changeVoters(cluster, "add", "\"done\"");
@@ -289,18 +304,20 @@ class UpgradeIT {
     }
   }
 
-  private void changeVoters(Cluster cluster, String verb, String expected) {
+  /** The API wants the request again while the change is under way. */
+  private void changeVoters(Cluster cluster, String verb, String expected) throws Exception {
     DaemonProcess node = cluster.node(HOSTS.get(0));
     String body = "{\"%s\": [\"%s\"]}".formatted(verb, addresses().get(1));
-    cluster.until(
-        LIMIT,
-        body + " is answered with " + expected,
+    Callable<String> change =
         () ->
-            node.ask(
-                    node.to("/api/v1/rings/default/voters")
-                        .POST(HttpRequest.BodyPublishers.ofString(body)))
-                .filter(answer -> answer.body().contains(expected))
-                .isPresent());
+            cluster.await(
+                LIMIT,
+                body + " is decided",
+                () ->
+                    ReleasedRequests.succeed(node.to("/api/v1/rings/default/voters"), "POST", body)
+                        .toString(),
+                answer -> !answer.contains("\"waiting\""));
+    assertThat(Repeats.whileRefused("\"a leader ", change)).contains(expected);
   }
 
   /** The first {@code upgraded} hosts run the present code. */
@@ -318,18 +335,11 @@ class UpgradeIT {
     }
   }
 
-  private static void anOlderDaemonBlocksARestore(Cluster cluster, DaemonProcess node) {
-    int status = node.name.equals(HOSTS.get(HOSTS.size() - 1)) ? 200 : 422;
-    var check =
-        node.to("/api/v1/snapshot/rings")
-            .POST(
-                HttpRequest.BodyPublishers.ofString(
-                    "{\"action\": \"check\", \"transfer\": 1, \"last\": true}"));
-    cluster.await(
-        LIMIT,
-        "a restore gets " + status,
-        () -> node.ask(check).map(it -> it.statusCode() + it.body()).orElse(""),
-        it -> it.startsWith("" + status));
+  private void onlyADaemonWithoutSnapshotsBlocksARestore(DaemonProcess node) throws Exception {
+    boolean allHaveThem = hasSnapshotsAndStores || node.name.equals(HOSTS.get(HOSTS.size() - 1));
+    String check = "{\"action\": \"check\", \"transfer\": 1, \"last\": true}";
+    var answer = ReleasedRequests.send(node.to("/api/v1/snapshot/rings"), "POST", check);
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(allHaveThem ? 200 : 422);
   }
 
   private static void anUpgradedDaemonShowsTheLevelsOfAll(Cluster cluster, DaemonProcess node) {
@@ -365,40 +375,109 @@ class UpgradeIT {
    */
   private void joinTokensWorkInBothDirections() throws Exception {
     Path dirs = Files.createDirectory(folder.resolve("init"));
-    Path token = Files.createFile(dirs.resolve("token"));
     try (Cluster cluster = new Cluster(dirs)) {
       for (String name : HOSTS) {
-        String program = (name.equals("two") ? PRESENT : released).toString();
-        Path dir = dirs.resolve(name);
-        int httpPort = httpPorts.get(name);
-        run(
-            new ProcessBuilder(
-                    program,
-                    "init",
-                    name.equals("one") ? "--hosts=" + String.join(",", addresses()) : "--join",
-                    "--dir=" + dir,
-                    "--node-name=" + name,
-                    "--address=127.0.0.1:" + gossipPorts.get(name),
-                    "--http-port=" + httpPort)
-                .redirectInput(token.toFile()));
-        Files.writeString(token, run(program, "init", "--print-token", "--dir=" + dir));
-
-        List<String> command =
-            List.of(program, "run", "--config.file=" + dir.resolve("ring-daemon.yaml"));
-        DaemonProcess node =
-            new DaemonProcess(
-                name, httpPort, gossipPorts.get(name), dirs, List.of(), usual -> command);
-        cluster.nodes.add(node);
-        cluster.until(LIMIT, name + " runs", () -> node.status("/live") == 200);
+        initAndStart(cluster, dirs, name, "--hosts=" + String.join(",", addresses()));
       }
       cluster.settled(cluster.nodes, LIMIT);
     }
   }
 
-  private void theTokenOfAStoreAsksForALaterVersion() throws Exception {
-    if (run(released.toString(), "init", "--help").contains("--store")) {
-      return;
+  private String programOf(String host) {
+    return (host.equals("two") ? PRESENT : released).toString();
+  }
+
+  /**
+   * "one" begins a cluster with {@code firstOption}. Each other host joins by the one before it.
+   */
+  private void initAndStart(Cluster cluster, Path dirs, String name, String firstOption)
+      throws Exception {
+    String program = programOf(name);
+    Path token =
+        name.equals("one") ? Files.createFile(dirs.resolve("token")) : dirs.resolve("token");
+    Path dir = dirs.resolve(name);
+    int httpPort = httpPorts.get(name);
+    run(
+        new ProcessBuilder(
+                program,
+                "init",
+                name.equals("one") ? firstOption : "--join",
+                "--dir=" + dir,
+                "--node-name=" + name,
+                "--address=127.0.0.1:" + gossipPorts.get(name),
+                "--http-port=" + httpPort)
+            .redirectInput(token.toFile()));
+    Files.writeString(token, run(program, "init", "--print-token", "--dir=" + dir));
+
+    List<String> command =
+        List.of(program, "run", "--config.file=" + dir.resolve("ring-daemon.yaml"));
+    DaemonProcess node =
+        new DaemonProcess(name, httpPort, gossipPorts.get(name), dirs, List.of(), usual -> command);
+    cluster.nodes.add(node);
+    cluster.until(LIMIT, name + " runs", () -> node.status("/live") == 200);
+  }
+
+  /**
+   * Each version in turn leads a ring in etcd alone, and the other one takes over what it wrote.
+   */
+  private void poolsInAStoreAndSnapshotsWorkInBothDirections() throws Exception {
+    Path dirs = Files.createDirectory(folder.resolve("store"));
+    try (EtcdServer etcd = EtcdServer.start(dirs);
+        Cluster cluster = new Cluster(dirs)) {
+      for (String name : List.of("one", "two")) {
+        initAndStart(cluster, dirs, name, "--store=etcd://" + etcd.endpoint());
+      }
+      leaveAlone(cluster, cluster.node("one"));
+      for (DaemonProcess writer : cluster.nodes) {
+        String saved = "/api/v1/pools/saved-by-" + writer.name;
+        String stored = "/api/v1/pools/stored-by-" + writer.name;
+        String list = "{\"items\": [{\"name\": \"gate\", \"data\": \"554\"}]}";
+        operate(writer, "PUT", saved, list);
+        snapshot(writer, "save");
+        operate(writer, "DELETE", saved, "");
+        operate(writer, "PUT", stored, list);
+
+        DaemonProcess reader = cluster.others(writer).get(0);
+        leaveAlone(cluster, reader);
+        snapshot(reader, "restore");
+        for (String pool : List.of(saved, stored)) {
+          cluster.until(
+              LIMIT,
+              reader.name + " shows " + pool,
+              () -> reader.json(pool).at("/items/0/data").asString("").equals("554"));
+        }
+      }
     }
+  }
+
+  /** Lets both daemons form a cluster, and then stops the other one. */
+  private static void leaveAlone(Cluster cluster, DaemonProcess node) throws Exception {
+    cluster.restore(LIMIT);
+    DaemonProcess other = cluster.others(node).get(0);
+    other.terminate();
+    assertThat(other.end()).isZero();
+    cluster.settled(List.of(node), LIMIT);
+  }
+
+  private static void operate(DaemonProcess node, String method, String path, String body)
+      throws Exception {
+    String token = Files.readString(node.dataDir.resolve("operator.token")).strip();
+    ReleasedRequests.succeed(
+        node.to(path).header("Authorization", "Bearer " + token), method, body);
+  }
+
+  private void snapshot(DaemonProcess node, String action) throws Exception {
+    run(
+        programOf(node.name),
+        "snapshot",
+        action,
+        folder.resolve("cluster.snap").toString(),
+        "--request-timeout=1m",
+        "--token-file=" + node.dataDir.resolve("operator.token"),
+        "--url=http://127.0.0.1:" + node.httpPort);
+  }
+
+  private void theTokenOfAStoreAsksForALaterVersion() throws Exception {
     Path dirs = Files.createDirectory(folder.resolve("init-store"));
     try (EtcdServer etcd = EtcdServer.start(dirs)) {
       String printed =
@@ -462,6 +541,9 @@ class UpgradeIT {
           "--set=pools.fallback_urls="
               + httpPorts.values().stream().map("\"http://127.0.0.1:%d\""::formatted).toList());
     }
+    if (hasLogs) {
+      options.add("--set=table_log=true");
+    }
     options.add("--set=locks.enabled=true");
     options.add("--set=partition_rings.parts={partitions: [0], min_partition_owners_duration: 1s}");
     options.add("--set=rings.stored.tokens_observe_period=0s");
@@ -481,29 +563,20 @@ class UpgradeIT {
   }
 
   /** Sets a flag and takes a lock. */
-  private static void change(Cluster cluster) {
-    put(cluster, "/api/v1/rings/default/instances/two/read-only", "true");
+  private static void change(Cluster cluster) throws Exception {
+    var flag = cluster.node("one").to("/api/v1/rings/default/instances/two/read-only");
+    var answer =
+        Repeats.whileRefused(
+            "the change may or may not be made",
+            () -> ReleasedRequests.send(flag.copy(), "PUT", "true"),
+            HttpResponse::body);
+    assertThat(answer.statusCode()).as(answer.body()).isLessThan(300);
     JsonNode session = put(cluster, "/v1/session/create", "{\"TTL\": \"1h\", \"NodeChecks\": []}");
     put(cluster, "/v1/kv/lead?acquire=" + session.path("ID").asString(), "me");
   }
 
-  /** Repeated until it is done: on a busy machine an answer can come too late. */
-  private static JsonNode put(Cluster cluster, String path, String body) {
-    DaemonProcess node = cluster.node("one");
-    AtomicReference<String> answer = new AtomicReference<>("");
-    cluster.until(
-        LIMIT,
-        "PUT " + path,
-        () -> {
-          var response =
-              node.ask(
-                  node.to(path)
-                      .header("Content-Type", "application/json")
-                      .PUT(BodyPublishers.ofString(body)));
-          response.ifPresent(done -> answer.set(done.body()));
-          return response.isPresent() && response.get().statusCode() < 300;
-        });
-    return DaemonProcess.JSON.readTree(answer.get());
+  private static JsonNode put(Cluster cluster, String path, String body) throws Exception {
+    return ReleasedRequests.succeed(cluster.node("one").to(path), "PUT", body);
   }
 
   /** All that must survive, as {@code node} shows it. */
@@ -529,7 +602,7 @@ class UpgradeIT {
   }
 
   /** The released commands with the present daemons. */
-  private void releasedCommandsWork(Cluster cluster) {
+  private void releasedCommandsWork(Cluster cluster) throws Exception {
     String url = "http://127.0.0.1:" + cluster.node("one").httpPort;
     Map<String, Integer> commands = new TreeMap<>(COMMANDS);
     if (hasJobsAndVoters) {
@@ -544,14 +617,21 @@ class UpgradeIT {
     if (hasStrongLocksAndHistory) {
       commands.putAll(HISTORY_COMMANDS);
     }
-    for (Map.Entry<String, Integer> command : commands.entrySet()) {
-      List<String> words = new ArrayList<>(List.of(command.getKey().split(" ", -1)));
-      words.add(0, released.toString());
-      words.add("--url=" + url);
-      cluster.until( // the leader can change on a busy machine
-          LIMIT,
-          "exit code " + command.getValue() + " of " + words,
-          () -> new ProcessBuilder(words).inheritIO().start().waitFor() == command.getValue());
+    try (Programs programs =
+        new Programs(cluster, Files.createDirectory(folder.resolve("commands")))) {
+      for (Map.Entry<String, Integer> command : commands.entrySet()) {
+        String line = "'%s' %s --url=%s".formatted(released, command.getKey(), url);
+        String code = command.getValue() + " ";
+        Callable<String> result = () -> programs.run(cluster.node("one"), line);
+        // These only read, and fail without a leader.
+        if (command.getKey().matches("status|leader .*")) {
+          cluster.await(LIMIT, line, result, it -> it.startsWith(code));
+        } else {
+          assertThat(Repeats.whileRefused(ReleasedRequests.NO_LEADER, result))
+              .as(line)
+              .startsWith(code);
+        }
+      }
     }
   }
 

@@ -1,0 +1,177 @@
+package io.ringdaemon.daemon.assembly;
+
+import static io.ringdaemon.daemon.assembly.ReleasedDataTest.assertContains;
+import static io.ringdaemon.daemon.assembly.ReleasedDataTest.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.daemon.cli.Outcome;
+import io.ringdaemon.daemon.harness.StoreProcess;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The same pools, election, jobs and locks in logs, in a snapshot, in etcd and in Consul. Commit
+ * a55a00f5 wrote them with its clock set to November 2023, while a worker, a candidate and a
+ * session held grants. Each {@code answers.json} has what "one" answered, without what changes with
+ * time.
+ *
+ * <ul>
+ *   <li>{@code released/logs}: two of three voters saved {@code cluster.snap} and were killed, so
+ *       their latest changes are only in the logs. The limited account "shop" has the session.
+ *   <li>{@code released/etcd} and {@code released/consul}: a host of {@code init --store} stopped
+ *       for a restart. {@code keys.json} has all keys of the store, with their values in Base64.
+ * </ul>
+ */
+@Tag("slow")
+final class ReleasedTablesTest {
+  private static final String SAVED_STORE = "127.0.0.1:27990";
+  private static final String SET_ASIDE = "glob:**.{unused,corrupt,damaged,replaced}";
+  private static final List<String> VOTERS = List.of("one", "two");
+  private static final String POOL = "/api/v1/pools/cameras";
+  private static final String ELECTION = "/api/v1/elections/shop-billing";
+
+  @TempDir Path folder;
+
+  @Test
+  void changesInLogsAndALimitedAccountAreRestored() throws Exception {
+    try (ReleasedHosts hosts = new ReleasedHosts("logs", folder)) {
+      VOTERS.forEach(hosts::start);
+      for (String host : VOTERS) { // the tables are more than 400 days old: see docs/data.md
+        eventually(() -> assertThat(files(host, "*.hold")).hasSize(5));
+        delete(host, "*.hold");
+      }
+      assertThat(hosts.awaitLeader()).isGreaterThan(hosts.epoch);
+      assertAllIsKept(hosts);
+      VOTERS.forEach(host -> assertThat(data(host)).isDirectoryNotContaining(SET_ASIDE));
+
+      String shop = "shop.token";
+      JsonNode sessions = hosts.askAs(shop, "GET", "/v1/session/list", "", 200);
+      assertThat(sessions.findValuesAsString("Name")).containsExactly("primary");
+      String acquire = "?acquire=" + sessions.at("/0/ID").asString();
+      assertThat(hosts.askAs(shop, "PUT", "/v1/kv/shop/lead" + acquire, "", 200))
+          .hasToString("true");
+      hosts.askAs(shop, "GET", ELECTION, "", 200);
+      hosts.askAs(shop, "PUT", "/v1/kv/config" + acquire, "", 403);
+      hosts.askAs(shop, "GET", POOL, "", 403);
+      hosts.askAs(shop, "POST", "/api/v1/jobs/report/begin?every=24h", "", 403);
+    }
+  }
+
+  /** The daemon's copies of the tables could hide that it can't read those in the store. */
+  @ParameterizedTest
+  @CsvSource({"etcd, true", "etcd, false", "consul, false"})
+  void theKeysOfAStoreAreRead(String kind, boolean withCopies) throws Exception {
+    try (StoreProcess store = StoreProcess.start(kind, folder);
+        ReleasedHosts hosts = new ReleasedHosts(kind, folder)) {
+      for (Map.Entry<String, JsonNode> key : hosts.read("keys.json").properties()) {
+        store.server().put(key.getKey(), Base64.getDecoder().decode(key.getValue().asString()));
+      }
+      start(hosts, store, withCopies);
+      assertAllIsKept(hosts);
+      assertThat(data("one")).isDirectoryNotContaining(SET_ASIDE);
+    }
+  }
+
+  @Test
+  void aSnapshotIsInspectedAndRestoredIntoAnEmptyCluster() throws Exception {
+    try (StoreProcess store = StoreProcess.start("etcd", folder);
+        ReleasedHosts hosts = new ReleasedHosts("etcd", folder)) {
+      String file = hosts.saved.resolve("../logs/cluster.snap").toString();
+      assertContains("inspect", snapshot("inspect", file), hosts.read("../logs/inspect.json"));
+
+      start(hosts, store, /* withCopies= */ false);
+      String token = "--token-file=" + folder.resolve("one/operator.token");
+      snapshot("restore", file, "--url=" + hosts.url(), token, "--request-timeout=1m");
+
+      assertTurnsAreKept(hosts);
+      JsonNode keys = hosts.ask("GET", "/v1/kv/?recurse", 200); // without the one that was held
+      assertThat(keys.findValuesAsString("Key")).containsExactly("config");
+      assertThat(keys.at("/0/Value").asString()).asBase64Decoded().asString().isEqualTo("blue");
+      assertThat(keys.at("/0/Flags").asInt()).isEqualTo(7);
+      // The ETag of a list stands for all its names and data.
+      for (String pool : List.of(POOL, "/api/v1/pools/streams")) {
+        JsonNode etag = hosts.read("../logs/answers.json").path(pool).required("etag");
+        eventually(() -> assertContains(pool, hosts.ask("GET", pool, 200).path("etag"), etag));
+      }
+    }
+  }
+
+  private void start(ReleasedHosts hosts, StoreProcess store, boolean withCopies)
+      throws IOException {
+    Path config = folder.resolve("one/ring-daemon.yaml");
+    Files.writeString(config, Files.readString(config).replace(SAVED_STORE, store.address()));
+    if (!withCopies) {
+      delete("one", "*");
+    }
+    hosts.start("one");
+    hosts.awaitLeader();
+  }
+
+  private static void assertAllIsKept(ReleasedHosts hosts) throws Exception {
+    hosts.awaitSavedAnswers();
+    long term = hosts.read("leader.json").path("epoch").asLong(); // only shown while it renews
+    assertThat(renew(hosts, ELECTION + "/candidates/rival", 0)).isEmpty();
+    assertThat(renew(hosts, ELECTION + "/candidates/first", term).path("leader").asLong(0))
+        .isEqualTo(term);
+    long grant = hosts.read("answers.json").path(POOL).at("/items/0/epoch").asLong();
+    assertThat(renew(hosts, POOL + "/workers/w", grant).path("door").asLong(0)).isEqualTo(grant);
+
+    JsonNode rival = hosts.ask("PUT", "/v1/session/create", "{\"NodeChecks\": []}", 200);
+    assertThat(hosts.ask("PUT", "/v1/kv/shop/lead?acquire=" + rival.path("ID").asString(), 200))
+        .hasToString("false");
+    assertTurnsAreKept(hosts);
+  }
+
+  /** Both jobs last ran long ago. Only the pause and the saved due time keep them from running. */
+  private static void assertTurnsAreKept(ReleasedHosts hosts) throws Exception {
+    String begin = "/api/v1/jobs/%s/begin?holder=b&every=24h";
+    hosts.ask("POST", begin.formatted("backup"), 409);
+    hosts.ask("POST", begin.formatted("report") + "&due=1700000000000", 409);
+    hosts.ask("POST", begin.formatted("report") + "&due=1700086400000", 200);
+  }
+
+  /** Returns what the worker or candidate holds. */
+  private static JsonNode renew(ReleasedHosts hosts, String path, long seen) throws Exception {
+    String body = "{\"incarnation\": \"k3x9\", \"seen\": %d}".formatted(seen);
+    return hosts.ask("POST", path + "?wait=0s", body, 200).path("hold");
+  }
+
+  private static JsonNode snapshot(String... arguments) {
+    List<String> words = new ArrayList<>(List.of("snapshot", "-o", "json"));
+    words.addAll(1, List.of(arguments));
+    Outcome outcome = Outcome.of(words.toArray(String[]::new));
+    assertThat(outcome.code()).as(outcome.err()).isZero();
+    return JsonMapper.shared().readTree(outcome.out());
+  }
+
+  private Path data(String host) {
+    return folder.resolve(host).resolve("data");
+  }
+
+  private List<Path> files(String host, String glob) throws IOException {
+    List<Path> files = new ArrayList<>();
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(data(host), glob)) {
+      found.forEach(files::add);
+    }
+    return files;
+  }
+
+  private void delete(String host, String glob) throws IOException {
+    for (Path file : files(host, glob)) {
+      Files.delete(file);
+    }
+  }
+}
