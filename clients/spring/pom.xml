@@ -144,7 +144,7 @@
                 <include>io/ringdaemon/daemon/harness/DaemonProcess.java</include>
                 <include>io/ringdaemon/daemon/harness/DaemonLog.java</include>
                 <include>io/ringdaemon/daemon/harness/Life.java</include>
-                <include>io/ringdaemon/daemon/harness/Refusals.java</include>
+                <include>io/ringdaemon/daemon/harness/Requests.java</include>
               </testIncludes>
             </configuration>
           </execution>

@@ -30,7 +30,7 @@ REFUSALS = {
     "voters": ["Not finished: .*|Refused: .*|isn't in use yet"],
     "forget": ["Use --yes to forget|can't reach most of the others|no instance has a fresh heartbeat|There's no such ring"],
     "leave": ["This host is a voter"],
-    "PUT": [r"^status (0|429|503)\b|No cluster leader|leadership lost|rpc error making call"],
+    **{method: [r"^status (0|429|503)\b|No cluster leader|leadership lost|rpc error making call"] for method in ("PUT", "POST", "PATCH", "DELETE")},
 }
 
 # A log record ends where the next one begins, or an exception that no thread has caught.

@@ -466,9 +466,9 @@ class Events:
             nonlocal status
             status, answer = host.request(method, path, body, timeout=60, prefix=prefix)
             is_late = status in (0, 503, 504) or (status == 500 and "no room" not in str(answer))  # Consul's API says 500 for both
-            return f"{method} {path} gets {status} {answer}" if is_late else ""
+            return f"status {status}: {answer}" if is_late else ""
 
-        self._cluster.wait_out(unavailable)
+        self._cluster.repeat_while_refused(f"{method} {path}", unavailable)
         return status < 300
 
     def _holders(self, *works: str) -> list[tuple[RefereeHost, str]]:

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.LoopbackConfig;
+import io.ringdaemon.daemon.harness.Requests;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -158,6 +159,6 @@ final class ReleasedDataTest {
   }
 
   private HttpResponse<String> send(String method, String path) throws Exception {
-    return ReleasedRequests.send(HttpRequest.newBuilder(URI.create(url + path)), method, "");
+    return Requests.send(HttpRequest.newBuilder(URI.create(url + path)), method, "");
   }
 }

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.config.ConfigSources;
+import io.ringdaemon.daemon.harness.Requests;
 import io.ringdaemon.daemon.setup.JoinToken;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -133,13 +133,7 @@ final class ReleasedHosts implements AutoCloseable {
   Outcome run(String host, String... command) throws IOException {
     List<String> words = new ArrayList<>(List.of(command));
     words.add("--dir=" + folder.resolve(host));
-    InputStream standardInput = System.in;
-    System.setIn(new ByteArrayInputStream(JoinToken.wrap(tokenFields()).getBytes(ISO_8859_1)));
-    try {
-      return Outcome.of(words.toArray(String[]::new));
-    } finally {
-      System.setIn(standardInput);
-    }
+    return Outcome.withInput(JoinToken.wrap(tokenFields()), words.toArray(String[]::new));
   }
 
   void init(int host, String name, String option) throws IOException {
@@ -199,7 +193,7 @@ final class ReleasedHosts implements AutoCloseable {
     String token = Files.readString(saved.resolve(tokenFile)).strip();
     var request =
         HttpRequest.newBuilder(URI.create(url() + path)).header("Authorization", "Bearer " + token);
-    HttpResponse<String> response = ReleasedRequests.send(request, method, body);
+    HttpResponse<String> response = Requests.send(request, method, body);
     assertThat(response.statusCode()).as("%s: %s", path, response.body()).isEqualTo(status);
     return JsonMapper.shared().readTree(status < 400 ? response.body() : "");
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.Requests;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -71,7 +72,7 @@ class ChangesIT {
 
   private static void untilDone(DaemonProcess through, String id, boolean on, String key)
       throws Exception {
-    var answer = through.decided(readOnlyRequest(through, id, on).header("Idempotency-Key", key));
+    var answer = Requests.send(readOnlyRequest(through, id, on).header("Idempotency-Key", key));
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(204);
   }
 

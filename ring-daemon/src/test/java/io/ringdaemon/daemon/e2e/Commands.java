@@ -8,7 +8,7 @@ import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
-import io.ringdaemon.daemon.harness.Refusals;
+import io.ringdaemon.daemon.harness.Requests;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ final class Commands {
 
   /** Runs a line that must succeed, again only while no leader decides. */
   static String change(DaemonProcess node, String line) throws Exception {
-    String result = Repeats.whileRefused(Refusals.UNDECIDED, () -> run(node, line));
+    String result = Repeats.whileRefused(Requests.UNDECIDED, () -> run(node, line));
     assertThat(result).as(() -> line + "\n" + node.tail()).startsWith("0 ");
     return result;
   }

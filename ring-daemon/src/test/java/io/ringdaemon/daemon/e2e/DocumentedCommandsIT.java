@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.Hosts;
-import io.ringdaemon.daemon.harness.Refusals;
+import io.ringdaemon.daemon.harness.Requests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -277,7 +277,7 @@ class DocumentedCommandsIT {
 
   /** Runs a command on the first host. */
   private void succeeds(Hosts hosts, String command) throws Exception {
-    assertThat(Repeats.whileRefused(Refusals.UNDECIDED, () -> result(hosts, command)))
+    assertThat(Repeats.whileRefused(Requests.UNDECIDED, () -> result(hosts, command)))
         .as(command)
         .startsWith("0 ")
         .doesNotContainPattern(ERROR);

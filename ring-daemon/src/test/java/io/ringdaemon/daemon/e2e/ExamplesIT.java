@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.Hosts;
-import io.ringdaemon.daemon.harness.Refusals;
+import io.ringdaemon.daemon.harness.Requests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -343,7 +343,7 @@ class ExamplesIT {
 
   /** With -f, curl shows only the status of a refusal. */
   private static String decided(int host, String line) throws Exception {
-    return Repeats.whileRefused(Refusals.UNDECIDED + "|returned error: 503", () -> run(host, line));
+    return Repeats.whileRefused(Requests.UNDECIDED + "|returned error: 503", () -> run(host, line));
   }
 
   private static void succeeds(int host, String line) throws Exception {

@@ -117,9 +117,7 @@ class FallbackIT {
   /** Of a worker that asks for the default, and takes no items. */
   private Duration leaseOf(String id, String query) throws Exception {
     String path = "/api/v1/pools/cameras/workers/" + id + query;
-    JsonNode answer =
-        DaemonProcess.JSON.readTree(
-            own.change("POST", path, "{\"incarnation\": \"i\", \"max\": 0}"));
+    JsonNode answer = own.change("POST", path, "{\"incarnation\": \"i\", \"max\": 0}");
     return Duration.ofMillis(answer.path("leaseMillis").asLong());
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.Sample;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.Requests;
 import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.pool.PoolCodec;
 import java.io.IOException;
@@ -91,7 +92,11 @@ class FullTablesIT {
       cluster.until(
           SOON,
           "the voter is replaced",
-          () -> wiped.change("POST", "/api/v1/rings/default/voters", change).contains("\"done\""));
+          () ->
+              wiped
+                  .change("POST", "/api/v1/rings/default/voters", change)
+                  .toString()
+                  .contains("\"done\""));
 
       kept.kill();
       awaitEverything(wiped);
@@ -318,7 +323,7 @@ class FullTablesIT {
 
   private static HttpResponse<String> decided(
       DaemonProcess node, String method, String path, String body) throws Exception {
-    return node.decided(node.to(method, path, body));
+    return Requests.send(node.to(path), method, body);
   }
 
   private void awaitEverything(DaemonProcess node) {

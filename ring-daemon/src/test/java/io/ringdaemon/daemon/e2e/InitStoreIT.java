@@ -7,7 +7,7 @@ import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.DaemonProcess;
-import io.ringdaemon.daemon.harness.Refusals;
+import io.ringdaemon.daemon.harness.Requests;
 import io.ringdaemon.store.TestCertificate;
 import io.ringdaemon.store.etcd.EtcdServer;
 import java.io.IOException;
@@ -104,7 +104,7 @@ class InitStoreIT {
             .build();
     HttpClient http = HttpClient.newHttpClient();
     return Repeats.whileRefused(
-        Refusals.NO_LEADER, () -> http.send(request, HttpResponse.BodyHandlers.ofString()).body());
+        Requests.NO_LEADER, () -> http.send(request, HttpResponse.BodyHandlers.ofString()).body());
   }
 
   private String acquireLock(int host) throws Exception {

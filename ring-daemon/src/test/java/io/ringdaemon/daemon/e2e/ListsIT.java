@@ -7,7 +7,7 @@ import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
-import io.ringdaemon.daemon.harness.Refusals;
+import io.ringdaemon.daemon.harness.Requests;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -30,13 +30,13 @@ class ListsIT {
 
   /** Waits for a leader, because a daemon that has stood still stops leading for a moment. */
   private String run(String line) throws Exception {
-    return Repeats.whileRefused(Refusals.NO_LEADER, () -> programs.run(node, line));
+    return Repeats.whileRefused(Requests.NO_LEADER, () -> programs.run(node, line));
   }
 
   /** The same without a shell. */
   private String pool(String options) throws Exception {
     return Repeats.whileRefused(
-        Refusals.NO_LEADER, () -> Commands.run(node, "pool cameras " + options));
+        Requests.NO_LEADER, () -> Commands.run(node, "pool cameras " + options));
   }
 
   private String onTerminal(String reply, String line) throws Exception {

@@ -2,9 +2,9 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.daemon.assembly.ReleasedRequests;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.Requests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,7 +128,7 @@ final class MixedChanges implements AutoCloseable {
 
   private static JsonNode ask(DaemonProcess node, String method, String path, String body)
       throws Exception {
-    return ReleasedRequests.succeed(node.to(path), method, body);
+    return Requests.succeed(node.to(path), method, body);
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.Requests;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -174,7 +175,7 @@ class PartitionsIT {
   private static int edit(Cluster cluster, int node, int partition, String state) throws Exception {
     DaemonProcess asked = cluster.nodes.get(node);
     String body = "{\"state\":\"" + state + "\"}";
-    return asked.decided(asked.to("PUT", RING + "/partitions/" + partition, body)).statusCode();
+    return Requests.send(asked.to(RING + "/partitions/" + partition), "PUT", body).statusCode();
   }
 
   private void lookUp(DaemonProcess asked) {

@@ -8,7 +8,7 @@ import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
-import io.ringdaemon.daemon.harness.Refusals;
+import io.ringdaemon.daemon.harness.Requests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ class PoolsIT {
           .contains("There is no pool cameras")
           .doesNotContain("Exception");
       String list = "(seq 11; echo '$(touch faults); *') | ring-daemon pool cameras --items=-";
-      assertThat(Repeats.whileRefused(Refusals.NO_LEADER, () -> programs.run(one, list)))
+      assertThat(Repeats.whileRefused(Requests.NO_LEADER, () -> programs.run(one, list)))
           .startsWith("0 ");
 
       List<Process> workers = new ArrayList<>();

@@ -8,7 +8,7 @@ import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
-import io.ringdaemon.daemon.harness.Refusals;
+import io.ringdaemon.daemon.harness.Requests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -195,7 +195,7 @@ class QuickFailoverIT {
     String line =
         "curl -sS --fail-with-body --oauth2-bearer \"$(cat host/worker.token)\" -H 'Content-Type: application/json' -d '{\"items\":%s}' \"$RING_DAEMON_URL/api/v1/pools/%s\""
             .formatted(items, name);
-    assertThat(Repeats.whileRefused(Refusals.NO_LEADER, () -> programs.run(node, line)))
+    assertThat(Repeats.whileRefused(Requests.NO_LEADER, () -> programs.run(node, line)))
         .startsWith("0 ");
   }
 

@@ -3,9 +3,9 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.Repeats;
-import io.ringdaemon.daemon.assembly.ReleasedRequests;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.Requests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,7 +123,7 @@ final class ReleasedWorkers implements AutoCloseable {
   /** Starts the programs with the libraries of a built checkout. */
   void start(Path checkout, boolean hasElections) throws Exception {
     String create = "ring-daemon pool clients --count=3";
-    assertThat(Repeats.whileRefused(ReleasedRequests.NO_LEADER, () -> programs.run(node, create)))
+    assertThat(Repeats.whileRefused(Requests.NO_LEADER, () -> programs.run(node, create)))
         .startsWith("0 ");
     Files.writeString(folder.resolve("Work.java"), JAVA.formatted(hasElections ? JAVA_LEADS : ""));
     Files.writeString(

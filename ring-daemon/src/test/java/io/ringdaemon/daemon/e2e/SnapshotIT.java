@@ -7,6 +7,7 @@ import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.Requests;
 import io.ringdaemon.daemon.harness.StoreProcess;
 import io.ringdaemon.feature.snapshots.SnapshotFiles;
 import java.net.http.HttpResponse;
@@ -122,9 +123,10 @@ class SnapshotIT {
     private HttpResponse<String> ask(String method, String path, String body) throws Exception {
       DaemonProcess node = cluster.nodes.get(0);
       HttpResponse<String> answer =
-          node.decided(
-              node.to(method, path, body.replace('\'', '"'))
-                  .header("Authorization", "Bearer " + Files.readString(token).strip()));
+          Requests.send(
+              node.to(path).header("Authorization", "Bearer " + Files.readString(token).strip()),
+              method,
+              body.replace('\'', '"'));
       assertThat(answer.statusCode()).as(answer::body).isLessThan(500);
       return answer;
     }

@@ -6,7 +6,7 @@ import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
-import io.ringdaemon.daemon.harness.Refusals;
+import io.ringdaemon.daemon.harness.Requests;
 import io.ringdaemon.gossip.wire.SnappyBlock;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingCodec;
@@ -109,7 +109,7 @@ abstract class StoreScenario {
     assertThat(others.get(0).epoch()).isGreaterThan(epoch);
     var forgotten =
         Repeats.whileRefused(
-            Refusals.UNANSWERED, () -> others.get(1).forget(old.name), it -> it.body());
+            Requests.UNANSWERED, () -> others.get(1).forget(old.name), it -> it.body());
     assertThat(forgotten.statusCode()).isIn(302, 404); // 404: the unanswered request has done it
 
     for (DaemonProcess node : others) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.Requests;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.internal.RevisionCodec;
 import java.io.IOException;
@@ -164,7 +165,7 @@ class StrongLocksIT {
   }
 
   private static String put(DaemonProcess node, String path, String body) throws Exception {
-    return node.decided(node.to("PUT", "/v1/" + path, body)).body();
+    return Requests.send(node.to("/v1/" + path), "PUT", body).body();
   }
 
   private HttpResponse<String> await(

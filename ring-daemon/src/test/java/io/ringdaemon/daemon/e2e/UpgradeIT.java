@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.Repeats;
 import io.ringdaemon.Sample;
-import io.ringdaemon.daemon.assembly.ReleasedRequests;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.Requests;
 import io.ringdaemon.store.etcd.EtcdServer;
 import java.io.IOException;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -314,7 +313,7 @@ class UpgradeIT {
                 LIMIT,
                 body + " is decided",
                 () ->
-                    ReleasedRequests.succeed(node.to("/api/v1/rings/default/voters"), "POST", body)
+                    Requests.succeed(node.to("/api/v1/rings/default/voters"), "POST", body)
                         .toString(),
                 answer -> !answer.contains("\"waiting\""));
     assertThat(Repeats.whileRefused("\"a leader ", change)).contains(expected);
@@ -338,7 +337,7 @@ class UpgradeIT {
   private void onlyADaemonWithoutSnapshotsBlocksARestore(DaemonProcess node) throws Exception {
     boolean allHaveThem = hasSnapshotsAndStores || node.name.equals(HOSTS.get(HOSTS.size() - 1));
     String check = "{\"action\": \"check\", \"transfer\": 1, \"last\": true}";
-    var answer = ReleasedRequests.send(node.to("/api/v1/snapshot/rings"), "POST", check);
+    var answer = Requests.send(node.to("/api/v1/snapshot/rings"), "POST", check);
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(allHaveThem ? 200 : 422);
   }
 
@@ -462,8 +461,7 @@ class UpgradeIT {
   private static void operate(DaemonProcess node, String method, String path, String body)
       throws Exception {
     String token = Files.readString(node.dataDir.resolve("operator.token")).strip();
-    ReleasedRequests.succeed(
-        node.to(path).header("Authorization", "Bearer " + token), method, body);
+    Requests.succeed(node.to(path).header("Authorization", "Bearer " + token), method, body);
   }
 
   private void snapshot(DaemonProcess node, String action) throws Exception {
@@ -564,19 +562,13 @@ class UpgradeIT {
 
   /** Sets a flag and takes a lock. */
   private static void change(Cluster cluster) throws Exception {
-    var flag = cluster.node("one").to("/api/v1/rings/default/instances/two/read-only");
-    var answer =
-        Repeats.whileRefused(
-            "the change may or may not be made",
-            () -> ReleasedRequests.send(flag.copy(), "PUT", "true"),
-            HttpResponse::body);
-    assertThat(answer.statusCode()).as(answer.body()).isLessThan(300);
+    cluster.node("one").readOnly("two", true);
     JsonNode session = put(cluster, "/v1/session/create", "{\"TTL\": \"1h\", \"NodeChecks\": []}");
     put(cluster, "/v1/kv/lead?acquire=" + session.path("ID").asString(), "me");
   }
 
   private static JsonNode put(Cluster cluster, String path, String body) throws Exception {
-    return ReleasedRequests.succeed(cluster.node("one").to(path), "PUT", body);
+    return Requests.succeed(cluster.node("one").to(path), "PUT", body);
   }
 
   /** All that must survive, as {@code node} shows it. */
@@ -627,9 +619,7 @@ class UpgradeIT {
         if (command.getKey().matches("status|leader .*")) {
           cluster.await(LIMIT, line, result, it -> it.startsWith(code));
         } else {
-          assertThat(Repeats.whileRefused(ReleasedRequests.NO_LEADER, result))
-              .as(line)
-              .startsWith(code);
+          assertThat(Repeats.whileRefused(Requests.NO_LEADER, result)).as(line).startsWith(code);
         }
       }
     }

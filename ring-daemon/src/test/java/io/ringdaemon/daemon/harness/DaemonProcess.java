@@ -1,9 +1,7 @@
 package io.ringdaemon.daemon.harness;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
-import io.ringdaemon.Repeats;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -144,22 +142,9 @@ public final class DaemonProcess implements AutoCloseable {
     }
   }
 
-  /** Asks again only while no leader decides. The answer can be any other error. */
-  public HttpResponse<String> decided(HttpRequest.Builder request) throws Exception {
-    HttpRequest patient = request.timeout(Duration.ofMinutes(3)).build();
-    return Repeats.whileRefused(
-        Refusals.UNDECIDED,
-        () -> HTTP.send(patient, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8)),
-        answer -> answer.statusCode() < 500 ? "" : answer.body());
-  }
-
   /** Makes a change that must succeed, and returns the answer. */
-  public String change(String method, String path, String body) throws Exception {
-    HttpResponse<String> answer = decided(to(method, path, body));
-    assertThat(answer.statusCode())
-        .as(() -> path + ": " + answer.body() + tail())
-        .isBetween(200, 204);
-    return answer.body();
+  public JsonNode change(String method, String path, String body) throws Exception {
+    return Requests.succeed(to(path), method, body);
   }
 
   public Optional<HttpResponse<String>> ask(HttpRequest.Builder request)
@@ -176,12 +161,6 @@ public final class DaemonProcess implements AutoCloseable {
 
   public HttpRequest.Builder to(String path) {
     return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + path));
-  }
-
-  public HttpRequest.Builder to(String method, String path, String json) {
-    return to(path)
-        .header("Content-Type", "application/json")
-        .method(method, HttpRequest.BodyPublishers.ofString(json));
   }
 
   /** A page's text; empty when it can't be reached. */

@@ -80,7 +80,7 @@ public final class HostDaemon implements AutoCloseable {
     String put =
         "curl -sS --noproxy '*' --max-time 60 -X PUT -d %s %s/instances/%s/read-only"
             .formatted(on, API, id);
-    assertThat(Repeats.whileRefused(Refusals.UNDECIDED, () -> hosts.ask(host, "sh", "-c", put)))
+    assertThat(Repeats.whileRefused(Requests.UNDECIDED, () -> hosts.ask(host, "sh", "-c", put)))
         .isEmpty();
   }
 

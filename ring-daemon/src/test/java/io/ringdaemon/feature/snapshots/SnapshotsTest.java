@@ -5,17 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.LoopbackConfig;
-import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.assembly.Daemon;
 import io.ringdaemon.daemon.assembly.Startup;
 import io.ringdaemon.daemon.cli.Outcome;
-import io.ringdaemon.daemon.harness.Refusals;
+import io.ringdaemon.daemon.harness.Requests;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.PoolEdit;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -35,9 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** The rules of a restore, on one daemon with a pool, a daily job and a key. */
 @Tag("slow")
 class SnapshotsTest {
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private static final Duration SOON = Duration.ofMinutes(2);
+
   private static final String OPERATOR = "the-long-token-of-an-operator";
   private static final String WORKER = "the-long-token-of-a-worker";
   private static final String ACCOUNTS =
@@ -93,19 +89,11 @@ class SnapshotsTest {
   /** Waits for a leader. Apostrophes in the body stand for quotes. */
   private HttpResponse<String> ask(String request, String body) {
     String[] words = request.split(" ", 2);
-    HttpRequest sent =
+    var to =
         HttpRequest.newBuilder(URI.create("http://" + daemon.httpAddress() + words[1]))
-            .timeout(SOON)
-            .header("Authorization", "Bearer " + OPERATOR)
-            .method(words[0], HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
-            .build();
+            .header("Authorization", "Bearer " + OPERATOR);
     HttpResponse<String> answer =
-        assertDoesNotThrow(
-            () ->
-                Repeats.whileRefused(
-                    Refusals.UNDECIDED,
-                    () -> HTTP.send(sent, HttpResponse.BodyHandlers.ofString()),
-                    it -> it.statusCode() < 500 ? "" : it.body()));
+        assertDoesNotThrow(() -> Requests.send(to, words[0], body.replace('\'', '"')));
     assertThat(answer.statusCode()).as(answer::body).isLessThan(500);
     return answer;
   }
