@@ -127,7 +127,7 @@ class RefereeHost(Host):
     def set_launcher(self, launcher: str, knows_strong_locks: bool = True) -> None:
         option, without = "\nlocks:\n  strong: true\n", "\n# locks.strong\n"
         self.launcher = launcher
-        self.set_log(launcher == PROGRAM)  # no release knows the option
+        self.set_log(launcher == PROGRAM)  # releases up to e8f87454 don't know the option
         self.config.write_text(self.config.read_text().replace(*((without, option) if knows_strong_locks else (option, without))))
 
     def set_log(self, has_log: bool) -> None:

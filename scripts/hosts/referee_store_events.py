@@ -31,7 +31,7 @@ class StoreEvents(Events):
             own |= {f"{verb}-member": partial(self.lose_member, fault), f"{verb}-store": partial(self.lose_all_members, fault)}
         self._early = {"fill", *own}
         self.by_name |= own | {"wipe-all": self.wipe_all, "replace-host": self.replace_host}
-        del self.by_name["upgrade"]  # no release can open this configuration
+        del self.by_name["upgrade"]  # UpgradeIT has the upgrade in a store
 
     def lose_member(self, fault: Callable[[Host], None]) -> None:
         """A follower and the leader, one after the other. Work must not rest, whatever the daemons say."""

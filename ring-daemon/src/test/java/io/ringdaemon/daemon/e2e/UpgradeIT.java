@@ -441,9 +441,9 @@ class UpgradeIT {
         snapshot(reader, "restore");
         for (String pool : List.of(saved, stored)) {
           cluster.until(
-              LIMIT,
-              reader.name + " shows " + pool,
-              () -> reader.json(pool).at("/items/0/data").asString("").equals("554"));
+              LIMIT, reader.name + " shows " + pool, () -> reader.json(pool).has("items"));
+          assertThat(operate(reader, "GET", pool, "").at("/items/0/data").asString(""))
+              .isEqualTo("554");
         }
       }
     }
@@ -458,10 +458,11 @@ class UpgradeIT {
     cluster.settled(List.of(node), LIMIT);
   }
 
-  private static void operate(DaemonProcess node, String method, String path, String body)
+  private static JsonNode operate(DaemonProcess node, String method, String path, String body)
       throws Exception {
     String token = Files.readString(node.dataDir.resolve("operator.token")).strip();
-    Requests.succeed(node.to(path).header("Authorization", "Bearer " + token), method, body);
+    return Requests.succeed(
+        node.to(path).header("Authorization", "Bearer " + token), method, body);
   }
 
   private void snapshot(DaemonProcess node, String action) throws Exception {

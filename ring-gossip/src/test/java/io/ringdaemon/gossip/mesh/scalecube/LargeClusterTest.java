@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Above 50 peers no event makes one node call all, or all call one. In virtual time. */
+@Tag("simulation")
 class LargeClusterTest {
   private static final int SIZE = 100;
   private static final int JUST_LARGE = Mesh.MAX_SMALL_CLUSTER + 6;

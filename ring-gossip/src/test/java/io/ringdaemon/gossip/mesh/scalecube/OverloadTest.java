@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * rules of 9f43d5e8 they do.
  */
 @Tag("slow")
+@Tag("simulation")
 class OverloadTest {
   private static final int JUST_LARGE = Mesh.MAX_SMALL_CLUSTER + 6;
 
