@@ -18,7 +18,7 @@ public final class DaemonLog {
   /** A line of {@code LogFormat.TEXT} with its exception below it, or the JVM's own words. */
   private static final Pattern EXCEPTION =
       Pattern.compile(
-          "(?m)^\\S+ (INFO|WARN|ERROR) .* error=\"(.*)\"\n\\2$|^Exception in thread|^Terminating due to");
+          "(?m)^\\S+ (info|warn|error) .* error=\"(.*)\"\n\\2$|^Exception in thread|^Terminating due to");
 
   private DaemonLog() {}
 
