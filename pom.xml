@@ -62,7 +62,6 @@
          The profile "full" also runs tests tagged "slow" (real sockets, clocks and processes, large clusters), "mutations"
          (bugs planted in the code, which the simulation must find) and, for a short time each, "fuzz" (damaged input). -->
     <excludedGroups>slow,mutations,fuzz</excludedGroups>
-    <rules.groups/> <!-- the tags of the tests that run in ring-core and ring-gossip; empty: any -->
     <it.groups>smoke</it.groups>
     <it.excluded>release</it.excluded>
     <seeds>1</seeds> <!-- for each scenario -->

@@ -89,7 +89,6 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <groups>${rules.groups}</groups>
               <excludedGroups>${excludedGroups},simulation</excludedGroups>
             </configuration>
           </execution>

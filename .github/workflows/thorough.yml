@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, upgrades, seeds, nodes, mesh, size, daemons, referee, two, locks, etcd, consul, etcd-tls, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages, chart]
+        part: [tests, jdks, upgrades, seeds, nodes, mesh, size, daemons, referee, two, locks, etcd, consul, etcd-tls, votes, paths, jobs, spring, targets, routing, fuzz, interop, clients, packages, chart]
         include:
           - {part: jobs, packages: cron}
           - {part: targets, packages: victoria-metrics}
@@ -32,6 +32,11 @@ jobs:
           ca-certificates git maven openjdk-17-jdk-headless ${{ matrix.packages }}
       - uses: actions/checkout@v4
         with: {fetch-depth: 0} # earlier releases are built from the history
+      - if: matrix.part == 'jdks'
+        uses: actions/setup-java@v4
+        with: {distribution: temurin, java-version: 25}
+      - if: matrix.part == 'jdks'
+        run: ln -s "$JAVA_HOME" /usr/lib/jvm/temurin-25
       - uses: actions/setup-go@v5
         with: {go-version: "1.26", check-latest: true, cache: false}
       - run: |
