@@ -3,6 +3,7 @@ package io.ringdaemon.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringdaemon.daemon.local.JvmLog;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.time.World;
 import java.io.IOException;
@@ -43,6 +44,8 @@ public abstract class RealStoreContract extends RemoteStoreContract {
 
   @BeforeAll
   void startServer(@TempDir Path folder) throws Exception {
+    JvmLog.allow(new IllegalStateException("a bug")); // KvStoreContract plants it
+
     server = start(folder);
   }
 

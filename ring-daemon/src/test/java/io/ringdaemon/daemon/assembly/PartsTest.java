@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.assembly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.local.JvmLog;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,6 +13,7 @@ final class PartsTest {
 
   @Test
   void partsStopInReverseOrderAlsoIfOneOfThemFails() {
+    JvmLog.allow(new IllegalStateException("does not stop"));
     parts.add("disk", stopped::add);
     parts.add(
         "loop",

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FatalErrorTest {
   @Test
   void theLoopRunsOnAfterAnyOtherThrowable() {
+    JvmLog.allow(new StackOverflowError());
     NettyLoop loop = new NettyLoop(Metrics.noop());
     try {
       loop.execute(

@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.logging.Formatter;
 import java.util.logging.Handler;
@@ -29,6 +31,8 @@ public final class JvmLog implements BeforeAllCallback, AfterEachCallback, After
   /** Those that aren't in a file. Whoever has asked for a file checks it. */
   private static final Queue<String> EXCEPTIONS = new ConcurrentLinkedQueue<>();
 
+  private static final Set<String> PLANTED = ConcurrentHashMap.newKeySet();
+
   private static final Handler HANDLER =
       new Handler() {
         @Override
@@ -36,7 +40,9 @@ public final class JvmLog implements BeforeAllCallback, AfterEachCallback, After
           String text = FORMAT.format(record);
           if (!appendToFile(text)) {
             System.err.print(text);
-            if (record.getThrown() != null && !isOfClient(record)) {
+            if (record.getThrown() != null
+                && !isOfClient(record)
+                && !PLANTED.contains(record.getThrown().toString())) {
               EXCEPTIONS.add(text);
             }
           }
@@ -53,6 +59,11 @@ public final class JvmLog implements BeforeAllCallback, AfterEachCallback, After
   public static void redirectTo(Path file) {
     install();
     FILE.set(file);
+  }
+
+  /** Until its class ends, a test may plant exceptions of this type and message. */
+  public static void allow(Throwable planted) {
+    PLANTED.add(planted.toString());
   }
 
   /** Has to be repeated, because commands such as {@code init} set up a log of their own. */
@@ -95,6 +106,7 @@ public final class JvmLog implements BeforeAllCallback, AfterEachCallback, After
 
   @Override
   public void afterAll(ExtensionContext context) {
+    PLANTED.clear();
     assertNoException();
   }
 
