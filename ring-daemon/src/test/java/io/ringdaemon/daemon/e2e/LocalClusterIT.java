@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.daemon.harness.DaemonLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +57,7 @@ class LocalClusterIT {
           .atMost(Duration.ofMinutes(1))
           .pollDelay(Duration.ZERO)
           .until(() -> daemons.stream().noneMatch(ProcessHandle::isAlive));
+      DaemonLog.assertNoExceptionBelow(Programs.ROOT.resolve("target/local-cluster-" + ports));
     } finally {
       script.descendants().forEach(ProcessHandle::destroyForcibly);
       script.destroyForcibly();

@@ -30,7 +30,13 @@ public final class Requests {
   /** What a change meets in a cluster whose daemons start, fail or stand still. */
   public static final String UNDECIDED =
       String.join(
-          "|", NO_LEADER, UNANSWERED, "this daemon is starting", "hasn't found its cluster");
+          "|",
+          NO_LEADER,
+          UNANSWERED,
+          "this daemon is starting",
+          "hasn't found its cluster",
+          "can't tell yet whether the ring",
+          "is starting them in the ring");
 
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
