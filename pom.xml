@@ -508,6 +508,7 @@
             </environmentVariables>
             <!-- Each runs a cluster, and a third runs beside them in CI. More overload two cores. -->
             <forkCount>2</forkCount>
+            <runOrder>reversealphabetical</runOrder> <!-- so that UpgradeIT, by far the longest, begins early -->
             <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx512m -XX:+UseSerialGC ${test.jit} -XX:ReservedCodeCacheSize=128m</argLine>
             <systemPropertyVariables>
               <project.root>${maven.multiModuleProjectDirectory}</project.root>

@@ -87,6 +87,7 @@ public final class Interop {
       }
       checks.close();
     }
+    all.clear(); // the shutdown hook would look for their logs, which are deleted below
     System.out.printf(
         "%d checks held, %d failed, %d skipped, in %d s%n", made, failed, skipped, seconds());
     if (failed + skipped == 0) {
