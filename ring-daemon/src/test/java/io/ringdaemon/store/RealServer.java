@@ -1,6 +1,7 @@
 package io.ringdaemon.store;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Processes;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -140,7 +141,6 @@ public abstract class RealServer implements AutoCloseable {
 
   @Override
   public void close() {
-    process.destroyForcibly();
-    process.onExit().join();
+    Processes.kill(process);
   }
 }

@@ -2,6 +2,7 @@ package io.ringdaemon.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Processes;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.File;
@@ -138,7 +139,7 @@ final class GuideIT {
 
   @AfterAll
   void stopAll() {
-    services.forEach(service -> service.process.destroyForcibly().onExit().join());
+    services.forEach(service -> Processes.kill(service.process));
     cluster.close();
   }
 

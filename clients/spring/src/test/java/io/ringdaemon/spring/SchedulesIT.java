@@ -2,6 +2,7 @@ package io.ringdaemon.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Processes;
 import io.ringdaemon.client.Once;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
@@ -157,7 +158,7 @@ final class SchedulesIT {
 
   @AfterEach
   void stopAll() {
-    services.forEach(service -> service.process.destroyForcibly().onExit().join());
+    services.forEach(service -> Processes.kill(service.process));
     cluster.close();
   }
 

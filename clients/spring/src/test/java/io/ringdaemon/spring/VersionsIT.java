@@ -2,6 +2,7 @@ package io.ringdaemon.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Processes;
 import io.ringdaemon.client.Registration;
 import io.ringdaemon.client.Worker;
 import io.ringdaemon.daemon.harness.Cluster;
@@ -105,7 +106,7 @@ final class VersionsIT {
 
   @AfterEach
   void stopServices() {
-    services.forEach(service -> service.process.destroyForcibly().onExit().join());
+    services.forEach(service -> Processes.kill(service.process));
   }
 
   @AfterAll

@@ -97,6 +97,9 @@ class DocumentedCommandsIT {
     }
 
     void stop() {
+      if (!process.isAlive()) {
+        return; // its ID may have another owner
+      }
       List<ProcessHandle> all =
           Stream.concat(process.descendants(), Stream.of(process.toHandle())).toList();
       all.forEach(ProcessHandle::destroyForcibly);

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringdaemon.Processes;
 import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.Hosts;
@@ -99,7 +100,7 @@ class ExamplesIT {
 
   @AfterAll
   static void stopCluster() throws IOException {
-    processes.forEach(ExamplesIT::stop);
+    processes.forEach(Processes::kill);
     if (hosts != null) {
       hosts.close();
     }
@@ -129,7 +130,7 @@ class ExamplesIT {
       if (line.contains("text/event-stream")) {
         Process stream = start(1, line + " > events");
         prints("data: {", "cat events");
-        stop(stream);
+        Processes.kill(stream);
         Files.delete(home(1).resolve("events"));
       } else {
         int host = line.contains(":7980/leader") ? Integer.parseInt(leader.substring(5)) : 1;
@@ -145,7 +146,7 @@ class ExamplesIT {
   @Test
   @Order(Integer.MAX_VALUE) // last, because it stops a host
   void anOperatorForgetsAHostOverHttps() throws Exception {
-    stop(daemons.get(2));
+    Processes.kill(daemons.get(2));
     prints("host-3 is down", "curl -s " + API + "/health");
 
     succeeds(
@@ -192,7 +193,7 @@ class ExamplesIT {
     // HAProxy takes turns, so three requests reach every server that passes its check.
     String thrice = "curl -s" + " 127.0.0.1:8000".repeat(3);
     await(() -> assertThat(run(1, thrice)).isEqualTo("0 " + leader().repeat(3)));
-    stop(proxy);
+    Processes.kill(proxy);
   }
 
   @Test
@@ -201,7 +202,7 @@ class ExamplesIT {
     prints(
         "3\n", "echo 'show stat' | curl -s telnet://127.0.0.1:9999 | grep -c ',UP,.*,L7OK,200,'");
     prints("x-ring-daemon", "curl -si -X POST 127.0.0.1:9200/api/v1/write");
-    stop(proxy);
+    Processes.kill(proxy);
   }
 
   @Test
@@ -212,8 +213,8 @@ class ExamplesIT {
       prints(
           owner + owner, "curl -s -H 'X-User: " + keyOf(owner) + "' 127.0.0.1:8000 127.0.0.1:8001");
     }
-    stop(haproxy);
-    stop(nginx);
+    Processes.kill(haproxy);
+    Processes.kill(nginx);
   }
 
   @Test
@@ -241,7 +242,7 @@ class ExamplesIT {
     prints(
         "host-2",
         "RING_DAEMON_PASSWORD=sesame ring-daemon members --url=127.0.0.1:82/rings --user=office");
-    stop(nginx);
+    Processes.kill(nginx);
   }
 
   @Test
@@ -263,7 +264,7 @@ class ExamplesIT {
 
     prints("\"2\"]", "curl -s 127.0.0.1:9090/api/v1/query -d 'query=sum(up)'");
     prints("10.0.0.9:9100", "curl -s 127.0.0.1:9090/api/v1/targets");
-    stop(prometheus);
+    Processes.kill(prometheus);
   }
 
   @Test
@@ -358,7 +359,7 @@ class ExamplesIT {
       assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).as(line).isTrue();
       return process.exitValue() + " " + Files.readString(output);
     } finally {
-      stop(process);
+      Processes.kill(process);
     }
   }
 
@@ -381,11 +382,5 @@ class ExamplesIT {
     shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
     shell.environment().put("RING_DAEMON_PROFILE", "small");
     return shell;
-  }
-
-  private static void stop(Process process) {
-    List<ProcessHandle> children = process.descendants().toList();
-    process.destroyForcibly().onExit().join();
-    children.forEach(ProcessHandle::destroyForcibly);
   }
 }

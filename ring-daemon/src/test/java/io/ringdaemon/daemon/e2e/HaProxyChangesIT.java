@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Processes;
 import io.ringdaemon.daemon.console.JsonTree;
 import io.ringdaemon.daemon.process.ProcessGroup;
 import io.ringdaemon.token.HashFunction;
@@ -86,7 +87,7 @@ class HaProxyChangesIT {
             .redirectOutput(folder.resolve("log").toFile());
     builder.environment().put("RING_DAEMON_PORT", "" + daemon.getAddress().getPort());
     Process process = builder.start();
-    cleanups.add(() -> process.destroyForcibly().onExit().join());
+    cleanups.add(() -> Processes.kill(process));
     for (int i = 0; i < 8; i++) {
       join("host-" + i);
     }

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Processes;
 import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.harness.DaemonLog;
@@ -40,7 +41,7 @@ class InitStoreIT {
 
   @AfterEach
   void stop() throws IOException {
-    daemons.forEach(daemon -> daemon.destroyForcibly().onExit().join());
+    daemons.forEach(Processes::kill);
     DaemonLog.assertNoExceptionBelow(folder);
   }
 

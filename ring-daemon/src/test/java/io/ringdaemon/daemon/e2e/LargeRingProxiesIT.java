@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Processes;
 import io.ringdaemon.Safety;
 import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.cli.Outcome;
@@ -55,7 +56,7 @@ class LargeRingProxiesIT {
 
   @AfterEach
   void stop() {
-    started.forEach(process -> process.destroyForcibly().onExit().join());
+    started.forEach(Processes::kill);
     daemon.close();
   }
 
@@ -111,7 +112,7 @@ class LargeRingProxiesIT {
     Stalls.repeatIfStalled(
         Duration.ofSeconds(1),
         () -> {
-          started.forEach(earlier -> earlier.destroyForcibly().onExit().join());
+          started.forEach(Processes::kill);
           long began = System.nanoTime();
           start("haproxy", "-db", "-f", "haproxy.cfg");
           String first =

@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.e2e;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Processes;
 import io.ringdaemon.daemon.assembly.Startup;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.ShorthandFlags;
@@ -100,8 +101,7 @@ class ManyDaemonsIT {
                 return now.size() == 1 && !changed;
               });
     } finally {
-      processes.forEach(Process::destroyForcibly);
-      processes.forEach(process -> process.onExit().join()); // until then they write to the folder
+      processes.forEach(Processes::kill); // until then they write to the folder
     }
     DaemonLog.assertNoExceptionBelow(folder);
   }

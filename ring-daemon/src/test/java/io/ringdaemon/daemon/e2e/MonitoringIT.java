@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringdaemon.Processes;
 import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
@@ -164,7 +165,7 @@ class MonitoringIT {
               .isEqualTo("success");
         }
       } finally {
-        prometheus.destroyForcibly().onExit().join(); // until then it writes to the folder
+        Processes.kill(prometheus); // until then it writes to the folder
       }
     }
   }

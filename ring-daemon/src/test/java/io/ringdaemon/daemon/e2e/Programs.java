@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.e2e;
 
+import io.ringdaemon.Processes;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -7,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Programs that a test starts beside a cluster. Their output is shown if it fails. */
@@ -74,10 +74,6 @@ final class Programs implements AutoCloseable {
 
   @Override
   public void close() {
-    for (Process process : logs.keySet()) {
-      List<ProcessHandle> children = process.descendants().toList();
-      process.destroyForcibly().onExit().join();
-      children.forEach(ProcessHandle::destroyForcibly);
-    }
+    logs.keySet().forEach(Processes::kill);
   }
 }

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringdaemon.Processes;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.Hosts;
@@ -127,8 +128,7 @@ class ReadmeIT {
 
   @AfterEach
   void stopEverything() throws IOException {
-    started.stream().flatMap(Program::family).toList().forEach(ProcessHandle::destroyForcibly);
-    started.forEach(it -> it.process.onExit().join());
+    started.forEach(it -> Processes.kill(it.process));
     if (hosts != null) {
       hosts.close();
     }

@@ -461,8 +461,7 @@ class UpgradeIT {
   private static JsonNode operate(DaemonProcess node, String method, String path, String body)
       throws Exception {
     String token = Files.readString(node.dataDir.resolve("operator.token")).strip();
-    return Requests.succeed(
-        node.to(path).header("Authorization", "Bearer " + token), method, body);
+    return Requests.succeed(node.to(path).header("Authorization", "Bearer " + token), method, body);
   }
 
   private void snapshot(DaemonProcess node, String action) throws Exception {

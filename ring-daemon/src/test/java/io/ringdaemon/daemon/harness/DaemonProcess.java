@@ -1,6 +1,5 @@
 package io.ringdaemon.daemon.harness;
 
-
 import io.ringdaemon.FreePorts;
 import java.io.IOException;
 import java.net.URI;

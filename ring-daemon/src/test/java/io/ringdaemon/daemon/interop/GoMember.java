@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.interop;
 
+import io.ringdaemon.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,6 @@ final class GoMember implements AutoCloseable {
   /** SIGKILL, and waits. */
   @Override
   public void close() {
-    process.destroyForcibly();
-    process.onExit().join();
+    Processes.kill(process);
   }
 }

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.interop;
 
+import io.ringdaemon.Processes;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
 import java.net.URI;
@@ -126,7 +127,6 @@ class GrafanaProcess implements AutoCloseable {
   /** SIGKILL, and waits. */
   @Override
   public void close() {
-    process.destroyForcibly();
-    process.onExit().join();
+    Processes.kill(process);
   }
 }

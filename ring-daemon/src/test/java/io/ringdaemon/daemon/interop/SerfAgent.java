@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.interop;
 
+import io.ringdaemon.Processes;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -67,7 +68,6 @@ final class SerfAgent implements AutoCloseable {
   /** SIGKILL, and waits. */
   @Override
   public void close() {
-    process.destroyForcibly();
-    process.onExit().join();
+    Processes.kill(process);
   }
 }
