@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.store.consul.ConsulServer;
@@ -32,6 +33,8 @@ class LocksIT {
   /** A node that stays away for longer loses its sessions. */
   private static final Duration RESTART = Duration.ofSeconds(10);
 
+  private static final int MAX_RESTARTS = 5;
+
   /** A program whose last line is "held" while it holds its lock. */
   private record Contender(String client, DaemonProcess daemon, Process process, Path output) {
     boolean holds() throws IOException {
@@ -49,6 +52,7 @@ class LocksIT {
 
   @TempDir Path folder;
   private final List<Contender> contenders = new ArrayList<>();
+  private String prefix = "service/";
 
   @AfterEach
   void stop() {
@@ -56,7 +60,7 @@ class LocksIT {
   }
 
   private List<String> command(String client, DaemonProcess daemon) {
-    String key = "service/" + client;
+    String key = prefix + client;
     String address = "127.0.0.1:" + daemon.httpPort;
     return switch (client) {
       case "consul" ->
@@ -130,11 +134,28 @@ class LocksIT {
 
   /** The session that holds the lock of {@code consul lock}. */
   private String session(DaemonProcess daemon) throws InterruptedException {
-    return daemon.json("/v1/kv/service/consul/.lock").path(0).path("Session").asString("none");
+    return daemon
+        .json("/v1/kv/" + prefix + "consul/.lock")
+        .path(0)
+        .path("Session")
+        .asString("none");
   }
 
-  /** A restart within {@link #RESTART} costs no lock. */
+  /** A restart within {@link #RESTART} costs no lock. A slower one is repeated with new locks. */
   private void restart(Cluster cluster, DaemonProcess daemon, DaemonProcess other)
+      throws Exception {
+    for (int attempt = 1; !restartsInTime(cluster, daemon, other); attempt++) {
+      assertThat(attempt).as("restarts slower than %s", RESTART).isLessThan(MAX_RESTARTS);
+      stop();
+      contenders.clear();
+      prefix = "again-" + attempt + "/"; // the old keys are free only after a lock-delay
+      contend(cluster, daemon);
+      cluster.until(SOON, "each client holds its new lock", () -> holdsAll(daemon));
+    }
+  }
+
+  /** Returns false if the restart was too slow to check that the lock is kept. */
+  private boolean restartsInTime(Cluster cluster, DaemonProcess daemon, DaemonProcess other)
       throws Exception {
     cluster.until(SOON, "the session is known", () -> !session(other).equals("none"));
     String session = session(other);
@@ -147,11 +168,17 @@ class LocksIT {
         "it is back",
         () -> daemon.status("/live") == 200 && other.instance(daemon.name).isPresent());
     Duration took = Duration.ofNanos(System.nanoTime() - began);
+
     cluster.settled(cluster.nodes, SOON);
+    if (took.compareTo(RESTART) >= 0) {
+      Repeats.report("the restart took " + took.toMillis() + " ms, too long to keep a session");
+      return false;
+    }
     cluster.always(
         RESTART.plusSeconds(1),
-        "a restart of " + took + " costs no lock",
+        "a restart costs no lock",
         () -> at(daemon).get(0).holds() && session(other).equals(session));
+    return true;
   }
 
   @Test
