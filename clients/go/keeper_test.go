@@ -105,3 +105,19 @@ func TestAKeptRingAgesAndIsReportedWithTheLatestLeader(t *testing.T) {
 
 	close(views)
 }
+
+func TestARingOfApplicationsThatHasDisappearedHasNoHoldersOnceItsViewIsOld(t *testing.T) {
+	daemons := daemonsOf(answering(t, 404, `{"type": "/problems/unknown-ring", "detail": "no such ring"}`))
+	holdersAfter := func(age time.Duration, registrants map[string]registrant) int {
+		client, ring := newClient(patient(t), "r", daemonsInstance{}, nil), view(1, false, "a:ACTIVE:healthy:-")
+		ring.registrants, ring.restartGrace = registrants, time.Hour
+		client.accept(ring, true)
+		heard := time.Now().Add(-age)
+		client.heard.Store(&heard)
+		expectError(t, stream{client, daemons, maxPause}.follow(patient(t), daemons[0], true), "no such ring")
+		expect(t, describe(client.Ring().Owners(0, Live)), "a 0")
+		return len(client.Holders("key"))
+	}
+	registered, old := map[string]registrant{"a": {}}, time.Hour+ageBeyondGrace
+	expect(t, []int{holdersAfter(time.Minute, registered), holdersAfter(old, registered), holdersAfter(old, nil)}, "[1 0 1]")
+}

@@ -75,6 +75,10 @@ func (s stream) follow(ctx context.Context, daemon *daemon, first bool) error {
 	defer silence.Stop()
 	body, err := s.open(ctx, daemon)
 	if err != nil {
+		var refused *refusal
+		if errors.As(err, &refused) && refused.Type == "/problems/unknown-ring" {
+			s.client.takeRingForEmpty()
+		}
 		return err
 	}
 	defer body.Close()
@@ -106,6 +110,14 @@ func (s stream) awaitFirst(ctx context.Context, leave context.CancelCauseFunc) {
 			leave(errors.New("returning to the first daemon"))
 		}
 		cancel()
+	}
+}
+
+// takeRingForEmpty makes up for a change that a client without a connection misses: a ring of applications disappears with its last instance.
+// A fresh view stays, because a daemon that has restarted doesn't know the ring until its processes register again.
+func (c *Client) takeRingForEmpty() {
+	if last := c.latest.Load(); len(last.registrants) > 0 && c.freshFor() <= 0 {
+		c.accept(&Ring{ReplicationFactor: last.ReplicationFactor, ZoneAware: last.ZoneAware, KeyHash: last.KeyHash, SelfID: last.SelfID}, true)
 	}
 }
 

@@ -809,6 +809,19 @@ class Connecting(HttpCase):
         self.refuse_first()
         until(lambda: not client.problem)
 
+    def test_a_ring_of_applications_that_has_disappeared_has_no_holders_once_its_view_is_old(self) -> None:
+        self.daemon.refuse = lambda _: Refusal(404, "/problems/unknown-ring")
+        for incarnation, age, holders in ("1", 14, 1), ("1", 16, 0), ("", 16, 1):
+            client = self.unconnected()
+            with self.subTest(incarnation=incarnation, age=age), mock.patch("time.monotonic", return_value=100) as clock:
+                follower = client._follower
+                follower._daemons = [ringdaemon._daemon._Daemon(self.daemon.url, "", None)]
+                follower.receive("ring", event(instance("a", [1], incarnation=incarnation)), True)
+                clock.return_value += age
+                follower._follow_one(follower._daemons[0])
+                self.assertEqual((len(client.holders("key")), client.owner("key").id), (holders, "a"))
+                self.assertIn("answers 404", client.problem)
+
     def test_another_daemon_is_followed_until_the_first_answers(self) -> None:
         other = self.cleanup.enter_context(ScriptedDaemon())
         self.addCleanup(other.shutdown)

@@ -137,6 +137,20 @@ final class ClientViews {
     }
   }
 
+  /**
+   * Makes up for a change that a client without a connection misses: a ring of applications
+   * disappears with its last instance. A fresh view stays, because a daemon that has restarted
+   * doesn't know the ring until its processes register again.
+   */
+  void takeRingForEmpty() {
+    Ring last = latest.ring();
+    if (last.options().isOfApplications()
+        && !last.instances().isEmpty()
+        && !latest.isFresh(timing.now())) {
+      update(latest.state().emptied(), true);
+    }
+  }
+
   void disconnected(String reason) {
     unreachable = reason;
   }

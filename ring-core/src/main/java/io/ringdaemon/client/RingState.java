@@ -129,6 +129,11 @@ record RingState(Ring ring, Optional<Leader> leader, String selfId, Duration res
         restartGrace);
   }
 
+  RingState emptied() {
+    Ring empty = Ring.of(ring.options(), "", Instant.EPOCH, List.of());
+    return new RingState(empty, Optional.empty(), selfId, restartGrace);
+  }
+
   RingState withSelfId(String id) {
     return new RingState(ring, leader, id, restartGrace);
   }

@@ -3,6 +3,7 @@ package io.ringdaemon.client;
 import io.ringdaemon.client.internal.DaemonAddress;
 import io.ringdaemon.client.internal.DaemonConnection;
 import io.ringdaemon.client.internal.DaemonTransport;
+import io.ringdaemon.client.internal.RefusedException;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.PercentEncoding;
 import java.io.IOException;
@@ -35,6 +36,8 @@ final class RingSubscription implements RingSource {
 
   /** Without it, a daemon refuses a ring that has another hash of keys than the default. */
   private static final String KNOWN_HASHES = "keyHashes=fnv1a,mixed";
+
+  private static final String UNKNOWN_RING = "/problems/unknown-ring";
 
   private final List<DaemonAddress> daemons;
   private final ClientViews views;
@@ -149,6 +152,9 @@ final class RingSubscription implements RingSource {
         }
       }
     } catch (IOException e) {
+      if (e instanceof RefusedException refused && refused.type().equals(UNKNOWN_RING)) {
+        views.takeRingForEmpty();
+      }
       disconnected(address + ": " + Failures.message(e));
     } finally {
       connection = null;

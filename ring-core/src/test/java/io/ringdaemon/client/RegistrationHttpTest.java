@@ -45,6 +45,7 @@ class RegistrationHttpTest {
   private final List<Registration> registrations = new CopyOnWriteArrayList<>();
   private volatile Handler onChange = this::accept;
   private volatile String status = "healthy";
+  private volatile boolean hasDisappeared;
   private String view = TestViews.json(1, true); // guarded by this
   private TestDaemon daemon;
 
@@ -62,7 +63,9 @@ class RegistrationHttpTest {
   }
 
   private synchronized void handle(Call call) throws IOException {
-    if (call.request().startsWith("GET ")) {
+    if (call.request().startsWith("GET ") && hasDisappeared) {
+      call.refuse(404, "/problems/unknown-ring", "no such ring");
+    } else if (call.request().startsWith("GET ")) {
       call.begin();
       call.event("ring", view);
       streams.add(call);
@@ -158,6 +161,22 @@ class RegistrationHttpTest {
     assertThat(time.pausesOf("renewal"))
         .as("after an answer that came at once")
         .containsExactly(100L);
+  }
+
+  @Test
+  void aRingThatHasDisappearedHasNoHoldersOnceItsViewIsOld() throws Exception {
+    RingClient client = active().ring();
+    time.advanceSeconds(39);
+    hasDisappeared = true;
+    for (Call stream : streams) {
+      stream.hangUp();
+    }
+    until(() -> client.problem().orElse("").contains("no such ring"));
+    assertThat(client.holders("key")).hasSize(1);
+
+    time.advanceSeconds(1); // the daemon's restart_grace and 10 s are over
+    until(() -> client.holders("key").isEmpty());
+    assertThat(client.owner("key").id()).as("from the last usable ring").isEqualTo("w");
   }
 
   @Test
