@@ -28,6 +28,7 @@ class ScenarioTest {
 
   @ParameterizedTest
   @MethodSource("realMesh")
+  @Tag("slow")
   void aSeedRepeatsEachFrameOfTheRealMesh(Scenario scenario) {
     long seed = Seeds.few().findFirst().orElseThrow();
     assertThat(checksum(scenario, seed)).as("seed %d", seed).isEqualTo(checksum(scenario, seed));
@@ -35,6 +36,13 @@ class ScenarioTest {
 
   private static long checksum(Scenario scenario, long seed) {
     return ((RealMesh) scenario.run(seed, scenario.nodes()).network).checksum();
+  }
+
+  /** With this seed, stalls cost the lead twice within a minute. */
+  @Test
+  @Tag("slow")
+  void patientVotersHaveALeaderNearlyAlwaysAfterAnUnluckyMinute() {
+    Scenarios.named("patient-voters-stall").run(1_860_269_267L, 3);
   }
 
   /** With this seed, the next leader restarts two seconds after the first has returned. */
