@@ -18,19 +18,21 @@ AWAY = [
     "the leader changed before the result was stored|the store refused it",
     "has too much to do|[Tt]oo many changes",
 ]
+OF_POOLS = [
+    "The list isn't stored|Send (it|the list) again|hasn't reached this daemon yet|The leader doesn't know the pool",
+    "doesn't answer about|haven't been released yet|This one joins when another leaves",
+]
+OF_REQUESTS = [*OF_POOLS, r"^status 0\b|No cluster leader|leadership lost|rpc error making call"]
 # Further refusals that pass, by the first word of a command or request.
 REFUSALS = {
-    "pool": [
-        "The list isn't stored|Send (it|the list) again|hasn't reached this daemon yet|The leader doesn't know the pool",
-        "doesn't answer about|haven't been released yet",
-    ],
+    "pool": OF_POOLS,
     "resign": ["has no leader at the moment|There's no such ring|The leader doesn't know the pool|because it has no candidate"],
     "drain": ["it isn't safe to turn it off"],
     "rotate": ["daemon doesn't run|don't have the new secrets, are down|hasn't read the changed files"],
-    "voters": ["Not finished: .*|Refused: .*|isn't in use yet"],
+    "voters": ["Not finished: .*|Start the missing voters|no running member has the address|isn't in use yet"],
     "forget": ["Use --yes to forget|can't reach most of the others|no instance has a fresh heartbeat|There's no such ring"],
     "leave": ["This host is a voter"],
-    **{method: [r"^status (0|429|503)\b|No cluster leader|leadership lost|rpc error making call"] for method in ("PUT", "POST", "PATCH", "DELETE")},
+    **dict.fromkeys(("PUT", "POST", "PATCH", "DELETE"), OF_REQUESTS),
 }
 
 # A log record ends where the next one begins, or an exception that no thread has caught.
@@ -41,7 +43,7 @@ EXPLAINED = re.compile(r"No space left on device|(uncleanly|did not stop cleanly
 
 def passing_refusal(command: str, output: str) -> str:
     """The words by which the output names a refusal that may be repeated, or nothing."""
-    found = re.search("|".join(AWAY + REFUSALS.get(command, [])), output)
+    found = re.search("|".join(AWAY + REFUSALS.get(command, [])), output.replace("\\'", "'"))  # as in a printed dict
     return found[0] if found and not INTERNAL_ERROR.search(output) else ""
 
 

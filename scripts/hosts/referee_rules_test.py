@@ -162,6 +162,9 @@ class ErrorsTest(unittest.TestCase):
         self.assertEqual(passing_refusal("pool", "The leader hasn't decided: nobody leads now."), "The leader hasn't decided")
         self.assertTrue(passing_refusal("voters", "Not finished: the list isn't saved yet."))
         self.assertFalse(passing_refusal("pool", "Not finished: the list isn't saved yet."))
+        self.assertFalse(passing_refusal("voters", "Refused: that would leave 0 voters."))
+        self.assertFalse(passing_refusal("PUT", "status 503: The pools are in another ring."))
+        self.assertTrue(passing_refusal("PUT", "status 503: " + repr('This daemon hasn\'t found its cluster. See "status".')))
         self.assertFalse(passing_refusal("voters", "Not finished: Something went wrong. See this daemon's log."))
 
     def test_only_a_fault_or_an_older_release_excuses_a_stack_trace(self) -> None:

@@ -2,9 +2,11 @@ package io.ringdaemon.daemon.assembly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Repeats;
 import io.ringdaemon.Safety;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.Requests;
 import io.ringdaemon.store.etcd.EtcdServer;
 import java.io.IOException;
 import java.net.URI;
@@ -100,18 +102,19 @@ class RingChangesTest {
       return response.statusCode() + " " + response.body();
     }
 
-    /** Repeats a request while the daemon asks for that. */
-    String decided(String method, String path, String body) {
-      return Awaitility.await()
-          .atMost(Duration.ofMinutes(2))
-          .until(() -> ask(method, path, body), answer -> !answer.matches("(?s)50[03] .*"));
+    /** Repeats a request while the cluster starts or elects. */
+    String decided(String method, String path, String body) throws Exception {
+      return Repeats.whileRefused(
+          Requests.UNDECIDED,
+          () -> ask(method, path, body),
+          answer -> answer.startsWith("5") ? answer : "");
     }
 
     String health() throws Exception {
       return ask("GET", "/api/v1/health", "");
     }
 
-    void createAll() {
+    void createAll() throws Exception {
       assertThat(decided("PUT", POOL, LIST)).startsWith("20");
       assertThat(decided("POST", CANDIDATE + "first", RENEWAL)).startsWith("200");
       assertThat(decided("PUT", KEY + "?cas=0", "first")).startsWith("200 true");
@@ -119,7 +122,7 @@ class RingChangesTest {
     }
 
     /** The first answer counts: one from another ring would be a second grant. */
-    void assertAllAreKnown() {
+    void assertAllAreKnown() throws Exception {
       assertThat(decided("POST", JOB, "")).startsWith("409");
       assertThat(decided("PUT", KEY + "?cas=0", "second")).startsWith("200 false");
       assertThat(decided("PATCH", POOL, "{\"add\": [\"gate\"]}")).startsWith("200");
@@ -187,9 +190,12 @@ class RingChangesTest {
     second.wipe().start(cache, DEFAULT).assertAllAreKnown();
 
     String change = "{\"add\": %s}".formatted(addresses(List.of(first))).replace('\'', '"');
-    eventually(
-        () ->
-            assertThat(second.ask("POST", "/api/v1/rings/cache/voters", change)).contains("done"));
+    // The API wants the request again while the change is under way.
+    assertThat(
+            Repeats.whileRefused(
+                "\"waiting\"|\"a leader needs",
+                () -> second.decided("POST", "/api/v1/rings/cache/voters", change)))
+        .contains("\"done\"");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Repeats;
 import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
@@ -255,24 +256,16 @@ class ChangesIT {
   }
 
   /** Asks the leader to step down, again if a pause ended its lead first; the epoch that ended. */
-  private static long resign(DaemonProcess through) {
-    return cluster.await(
-        START, "the leader resigns", () -> tryToResign(through), epoch -> epoch > 0);
-  }
-
-  /** The epoch that ended, or 0 if there was no agreed leader to resign. */
-  private static long tryToResign(DaemonProcess through) throws InterruptedException {
-    String leader = Cluster.agreedLeader(cluster.nodes);
-    if (leader == null) {
-      return 0;
-    }
+  private static long resign(DaemonProcess through) throws Exception {
     HttpRequest.Builder request =
         through.to("/api/v1/rings/default/leader/resign").POST(BodyPublishers.noBody());
-    HttpResponse<String> answer = through.ask(request).orElseThrow();
-    assertThat(answer.statusCode()).as(answer.body()).isIn(200, 409, 504);
-    if (!answer.body().contains("\"resignedId\":\"" + leader + "\"")) {
-      return 0;
-    }
+    cluster.leader();
+    HttpResponse<String> answer =
+        Repeats.whileRefused(
+            Requests.UNDECIDED + "|has no leader at the moment",
+            () -> through.ask(request).orElseThrow(),
+            HttpResponse::body);
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
     return DaemonProcess.JSON.readTree(answer.body()).path("epoch").asLong();
   }
 }

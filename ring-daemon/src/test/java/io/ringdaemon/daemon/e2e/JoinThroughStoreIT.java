@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
@@ -63,12 +64,8 @@ class JoinThroughStoreIT {
   }
 
   /** The first answer after the daemon has started. */
-  private static String decided(Cluster cluster, DaemonProcess node, String incarnation) {
-    return cluster.await(
-        SOON,
-        node.name + " decides",
-        () -> register(node, incarnation),
-        it -> !(it.startsWith("503") && it.contains("starting")));
+  private static String decided(DaemonProcess node, String incarnation) throws Exception {
+    return Repeats.whileRefused("^503 .*/problems/starting", () -> register(node, incarnation));
   }
 
   private static String health(DaemonProcess node) throws Exception {
@@ -80,9 +77,9 @@ class JoinThroughStoreIT {
     try (StoreProcess store = StoreProcess.start("consul", folder);
         Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       DaemonProcess first = start(cluster, store, "first", key);
-      assertThat(decided(cluster, first, "a")).startsWith("200");
+      assertThat(decided(first, "a")).startsWith("200");
       DaemonProcess observer = start(cluster, store, "observer", key, RING + "register=false");
-      assertThat(decided(cluster, observer, "b")).startsWith("409").contains("id-taken");
+      assertThat(decided(observer, "b")).startsWith("409").contains("id-taken");
 
       store.server().clear();
       for (DaemonProcess node : cluster.nodes) {
@@ -102,14 +99,14 @@ class JoinThroughStoreIT {
       }
       List<DaemonProcess> three = List.copyOf(cluster.nodes);
       DaemonProcess first = three.get(0);
-      assertThat(decided(cluster, first, "a")).startsWith("200");
+      assertThat(decided(first, "a")).startsWith("200");
       for (DaemonProcess node : three) {
         cluster.until(
             SOON,
             "all know the owner",
             () -> node.json("/api/v1/rings/cache/owners?key=k").toString().contains("\"w\""));
       }
-      assertThat(decided(cluster, three.get(1), "b")).startsWith("409");
+      assertThat(decided(three.get(1), "b")).startsWith("409");
       cluster.settled(three, SOON);
       DaemonProcess leader = cluster.lastingLeader(SOON);
       List<DaemonProcess> others = cluster.others(leader);
@@ -136,7 +133,7 @@ class JoinThroughStoreIT {
         node.signal("HUP");
       }
       assertThat(cluster.lastingLeader(SOON)).isSameAs(leader);
-      assertThat(decided(cluster, late, "c")).startsWith("409");
+      assertThat(decided(late, "c")).startsWith("409");
       for (DaemonProcess node : cluster.nodes) {
         cluster.until(SOON, "the warning ends", () -> !health(node).contains(NO_GOSSIP));
       }

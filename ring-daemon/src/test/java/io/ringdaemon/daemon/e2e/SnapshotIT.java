@@ -177,7 +177,7 @@ class SnapshotIT {
           cluster.await(
               SOON,
               "the service runs",
-              () -> json("POST", "/api/v1/jobs/mailer/begin?holder=a&lease=10m", ""),
+              () -> askForWork("/api/v1/jobs/mailer/begin?holder=a&lease=10m", "", 200, 409),
               it -> it.has("epoch"));
       return Map.of(
           "lock",
@@ -194,14 +194,21 @@ class SnapshotIT {
           json("GET", "/api/v1/rings/default", "").path("epoch").asDouble());
     }
 
+    /** Workers and standbys ask again and again until they get work. */
+    private JsonNode askForWork(String path, String body, Integer... statuses) throws Exception {
+      HttpResponse<String> answer = ask("POST", path, body);
+      assertThat(answer.statusCode()).as(answer::body).isIn(List.of(statuses));
+      return DaemonProcess.JSON.readTree(answer.body());
+    }
+
     private double grant(String path) throws Exception {
       String renewal = "{'incarnation': 'a', 'lease': '10m', 'max': 1, 'seen': %d}";
-      long seen = json("POST", path, renewal.formatted(0)).path("version").asLong();
+      long seen = askForWork(path, renewal.formatted(0), 200).path("version").asLong();
       JsonNode held =
           cluster.await(
               SOON,
               path,
-              () -> json("POST", path, renewal.formatted(seen)).path("hold"),
+              () -> askForWork(path, renewal.formatted(seen), 200).path("hold"),
               it -> !it.isEmpty());
       return held.iterator().next().asDouble() / 1e3;
     }

@@ -279,8 +279,12 @@ public final class Cluster implements AutoCloseable {
         duration.plusMinutes(1),
         what + " for " + duration,
         () -> {
-          if (!condition.call()) {
-            throw new AssertionError("did not stay so: " + what + "\n" + logs());
+          try {
+            if (!condition.call()) {
+              throw new AssertionError("did not stay so: " + what + "\n" + logs());
+            }
+          } catch (NoSuchElementException missing) { // which a wait would ignore
+            throw new AssertionError("no answer: " + what + "\n" + logs(), missing);
           }
           return System.nanoTime() - since >= duration.toNanos();
         });
