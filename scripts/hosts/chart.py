@@ -17,6 +17,7 @@ import chart_values
 from grants import Grant, moves, violations
 from network import PROGRAM, ROOT, begin, check, end, now
 from pods import Cluster, Pod, parse
+from referee_errors import unexpected_exceptions
 from waiting import until
 
 ITEMS = [f"camera-{number}" for number in range(6)]
@@ -181,4 +182,6 @@ check([it["item"] for it in ask("pools/cameras")["items"]] == ITEMS, "no pool is
 wrong = violations(grants())
 check(not wrong, f"no item or lead has two holders, and no epoch goes back, in {len(moves(grants()))} moves {wrong or ''}")
 check(leader_epochs == sorted(leader_epochs) and leader_epochs[0] < leader_epochs[-1], "the epoch of the daemons' leader grows")
+exceptions = [record for it in daemons for record in unexpected_exceptions(it.log.read_text())]
+check(not exceptions, f"no daemon logs an exception {''.join(exceptions[:1])}")
 end()

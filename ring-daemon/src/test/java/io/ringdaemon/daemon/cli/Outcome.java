@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.console.Ticker;
+import io.ringdaemon.daemon.local.JvmLog;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -39,6 +40,7 @@ public record Outcome(int code, String out, String err) {
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));
     int code = line.execute(args);
+    JvmLog.install();
     return new Outcome(code, out.toString(), err.toString());
   }
 }

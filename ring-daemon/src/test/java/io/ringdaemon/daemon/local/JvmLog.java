@@ -67,7 +67,7 @@ public final class JvmLog implements BeforeAllCallback, AfterEachCallback, After
   }
 
   /** Has to be repeated, because commands such as {@code init} set up a log of their own. */
-  private static synchronized void install() {
+  public static synchronized void install() {
     Logger root = Logger.getLogger("");
     if (!List.of(root.getHandlers()).contains(HANDLER)) {
       LogSetup.start(LogLevel.INFO, LogFormat.TEXT);
