@@ -280,15 +280,20 @@ def reinstall(*arguments: str) -> None:
     until("there is a leader, which deletes it", lambda: not attempt(*remove).returncode)  # a pool without workers isn't healthy
 
 
+def config_maps() -> list[object]:
+    """Only the chart of 9f43d5e8 makes one."""
+    return [it["data"] for it in get("configmaps", "--selector=app.kubernetes.io/part-of")["items"]]
+
+
 def check_upgrade() -> None:
     """A cluster from the released chart upgrades with its pools, and its released clients lose nothing."""
     clear()
     released = Path(os.environ["RELEASED"]) / "docs/kubernetes/chart"
     output(upgrade(chart=released, image="released"))
     start_applications("released")
-    began, before, config = now(), secret(), get("configmap", "ring-daemon")["data"]
+    began, before, config = now(), secret(), config_maps()
     output(helm("upgrade", "ring-daemon", str(CHART), "--reuse-values", "--set=image=ring-daemon:current"))
-    check(get("configmap", "ring-daemon")["data"] == config, "the old pods keep their ConfigMap")
+    check(config_maps() == config, "the old pods keep their ConfigMap, if they have one")
     roll_out()
     nothing_stopped(began)
     check(secret() == before and secret("ring-daemon-client", "shop")["worker.token"] == before["worker.token"], "the secrets are the same")
@@ -299,7 +304,7 @@ def check_upgrade() -> None:
     roll_out()
     nothing_stopped(began)
     output(upgrade())
-    check(not get("configmaps", "--selector=app.kubernetes.io/part-of")["items"], "the next upgrade removes the ConfigMap")
+    check(not config_maps(), "the next upgrade removes the ConfigMap")
     output(upgrade(chart=released, image="released"))
     roll_out()
     nothing_stopped(began)
