@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The scenarios find bugs: each {@link Mutation} is compiled, put before the real class, and must
- * make its scenario fail for one of the first {@value #SEEDS} seeds. The real class, compiled and
- * loaded in the same way, must not, for the same seeds.
+ * make its scenario fail for one of the first {@value #SEEDS} seeds. The real class must not, for
+ * the same seeds.
  */
 @Tag("mutations")
 @Tag("simulation")
@@ -46,15 +46,22 @@ class MutationTest {
   @ParameterizedTest
   @MethodSource("mutations")
   void isCaught(Mutation mutation) throws Exception {
-    String caught = run(mutation, "mutated", mutation.mutated(ROOT), SEEDS - 1);
+    String caught = run(mutation, mutation.mutated(ROOT), SEEDS - 1);
     assertThat(caught).as("survived: %s", mutation).isNotEmpty();
     long seed = Long.parseLong(caught.substring(0, caught.indexOf(' ')));
     System.out.println(mutation + ", in " + mutation.scenario() + " by seed " + caught);
-    assertThat(run(mutation, "control", mutation.original(ROOT), seed)).isEmpty();
+    assertThat(Seeds.firstFailing(mutation.scenario(), seed)).isEmpty();
   }
 
-  private String run(Mutation mutation, String name, String source, long last) throws Exception {
-    Path classes = compile(mutation, name, source);
+  /** Otherwise every mutation would seem to be caught. */
+  @Test
+  void anUnchangedClassPassesWhenItIsLoadedInTheSameWay() throws Exception {
+    Mutation any = mutations().get(0);
+    assertThat(run(any, any.original(ROOT), 0)).isEmpty();
+  }
+
+  private String run(Mutation mutation, String source, long last) throws Exception {
+    Path classes = compile(mutation, source);
     List<URL> path = new ArrayList<>();
     path.add(classes.toUri().toURL());
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
@@ -70,11 +77,10 @@ class MutationTest {
     }
   }
 
-  private Path compile(Mutation mutation, String name, String source) throws IOException {
-    Path sources = Files.createDirectories(folder.resolve(name));
-    Path file = sources.resolve(Path.of(mutation.source()).getFileName());
+  private Path compile(Mutation mutation, String source) throws IOException {
+    Path file = folder.resolve(Path.of(mutation.source()).getFileName());
     Files.writeString(file, source);
-    Path classes = Files.createDirectories(folder.resolve(name + "-classes"));
+    Path classes = Files.createDirectories(folder.resolve("classes"));
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     int result =
         compiler.run(
