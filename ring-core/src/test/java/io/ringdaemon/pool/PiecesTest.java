@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A table of pieces that pools have filled with 13 MiB. */
@@ -77,6 +78,7 @@ class PiecesTest {
   }
 
   @Test
+  @Tag("slow")
   void uploadsThatNoPoolNamesGiveWayToLaterOnes() {
     time.runFor(Duration.ofSeconds(10));
     for (String name : List.of("refused", "aborted", "next")) {
@@ -89,6 +91,7 @@ class PiecesTest {
   }
 
   @Test
+  @Tag("slow")
   void aNewLeaderRemovesNothingYetButStoresAcceptedEdits() {
     List<PoolEdit> unknown = mebibytes("unknown", 5);
     assertThat(store(unknown, false)).isEqualTo(Decision.DONE);

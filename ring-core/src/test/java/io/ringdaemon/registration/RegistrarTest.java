@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -297,6 +298,7 @@ final class RegistrarTest {
   }
 
   @Test
+  @Tag("slow")
   void beyondALimitOnlyNewRegistrationsAreRefused() {
     for (int i = 0; i < Registrar.MAX_RINGS; i++) {
       put(request("ring-" + i, "w", "a", InstanceState.ACTIVE, 1, Spread.HOSTS));
@@ -352,6 +354,7 @@ final class RegistrarTest {
   }
 
   @Test
+  @Tag("slow")
   void theCostOfADeployGrowsNoFasterThanTheRing() {
     long small = tokensCopiedInADeployOf("small", 150);
     assertThat(tokensCopiedInADeployOf("large", 600)).isLessThan(5 * small);

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -45,6 +46,7 @@ class PowerLossTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void everyAnsweredChangeSurvives(Fault fault) {
     for (int lossAt = 0; lossAt < STEPS; lossAt++) {
       Run run = new Run(fault, lossAt);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Links, forms, styles, scripts and event streams of pages that a proxy serves below a prefix. */
@@ -52,6 +53,7 @@ final class LinksTest {
           "/no/such/page");
 
   @Test
+  @Tag("slow")
   void allStayBelowThePrefixAndLeadSomewhere() {
     Ring instances = Views.ring("a:ACTIVE:10 b:ACTIVE:20 c:ACTIVE:30::dead");
     FakeService service =

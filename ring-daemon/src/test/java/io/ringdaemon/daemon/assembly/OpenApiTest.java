@@ -50,6 +50,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -192,6 +193,7 @@ final class OpenApiTest {
   }
 
   @Test
+  @Tag("slow")
   void everyOperationAnswersAsDocumented() {
     SortedSet<String> wrong = new TreeSet<>();
     SortedSet<String> called = new TreeSet<>();

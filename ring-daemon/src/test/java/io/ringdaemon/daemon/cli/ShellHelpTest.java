@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ class ShellHelpTest {
 
   @ParameterizedTest
   @MethodSource("commands")
+  @Tag("slow")
   void everyCommandHasAManualPage(String command) {
     String page = Outcome.of("man", command).out();
 

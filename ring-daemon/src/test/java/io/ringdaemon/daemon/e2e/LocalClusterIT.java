@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the README tells a newcomer to run. */
-@Tag("smoke")
+@Tag("slow")
 class LocalClusterIT {
   @TempDir Path folder;
 

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RingChoiceTest {
@@ -135,6 +136,7 @@ class RingChoiceTest {
    * and each host hears of the others late. Only a host that starts exchanges its state at once.
    */
   @Test
+  @Tag("slow")
   void aRolloutNeverGrantsInTwoRings() {
     for (int seed = 0; seed < 2_000; seed++) {
       Random random = new Random(seed);

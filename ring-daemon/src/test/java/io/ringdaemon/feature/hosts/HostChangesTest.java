@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,6 +77,7 @@ public class HostChangesTest {
           {"force": "yes"}     | true or false
           {"replace": []}      | the lists add and remove
           """)
+  @Tag("slow")
   void aMalformedChangeIsRefusedWithItsCause(String body, String cause) {
     try (LoneNode node = new LoneNode()) {
       Site site = new Site(new FakeService().with(feature(node)));

@@ -245,6 +245,7 @@ class HaRuntimeTest {
   /** The sample of the elected replica is old, so a pause of minutes is expected. */
   @ParameterizedTest
   @CsvSource({"429", "503"})
+  @Tag("slow")
   void theStandbyKeepsItsSamplesDuringAnOutage(int answer) throws Exception {
     startProxy(Duration.ofMinutes(1), Duration.ofSeconds(1));
     status = answer;

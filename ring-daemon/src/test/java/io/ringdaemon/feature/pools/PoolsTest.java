@@ -95,6 +95,7 @@ public class PoolsTest {
   }
 
   @Test
+  @Tag("slow")
   void aWorkerGetsItemsAndIsFoundAndShown() throws Exception {
     try (LoneNode node = new LoneNode()) {
       Site site = new Site(new FakeService().with(feature(node, folder)));

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -267,6 +268,7 @@ class OtherProgramsTest {
   /** Three observers of a ring with 5 living and 30 dead instances. */
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void oneObserverForgetsDeadInstancesStepByStep(long seed) {
     GossipNet net = new GossipNet(seed, false);
     Set<String> forgetters = new TreeSet<>();

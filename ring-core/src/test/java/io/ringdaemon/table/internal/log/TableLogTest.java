@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TableLogTest {
@@ -92,6 +93,7 @@ class TableLogTest {
   }
 
   @Test
+  @Tag("slow")
   void aLargeTableIsWrittenInPartsThatEveryReleaseReadsAsOne() throws IOException {
     PoolList.Builder list = PoolList.newBuilder();
     for (int i = 0; i < 5_000; i++) {

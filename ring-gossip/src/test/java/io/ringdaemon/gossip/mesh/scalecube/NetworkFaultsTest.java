@@ -62,6 +62,7 @@ class NetworkFaultsTest {
   /** Who has which seeds; c: all have n1; x: each side has one of the other; p: a file of peers. */
   @ParameterizedTest
   @CsvSource({"5,2,c", "5,1,c", "5,4,c", "5,2,x", "5,2,p", "5,1,p", "20,1,c"})
+  @Tag("slow")
   void aSplitHealsWithinTwoRejoinIntervals(int size, int left, String seeds) {
     List<String> file = new ArrayList<>();
     for (int i = 1; i <= size; i++) {
