@@ -2965,12 +2965,25 @@ class _Follower:
             problem = f"{daemon.url}: the daemon has closed the connection"
         except _RequestError as error:
             problem = str(error)
+            if error.problem_type == "/problems/unknown-ring":
+                self._take_ring_for_empty()
         finally:
             stream.close()
         with self.changed:
             if not self.closed:
                 self._report(problem)
         return answered
+
+    def _take_ring_for_empty(self) -> None:
+        """A ring of applications disappears with its last instance, and a client without a connection misses that change.
+
+        A fresh view stays, because a daemon that has restarted doesn't know the ring until its processes register again.
+        """
+        sent, before = self.sent, self.ring
+        if time.monotonic() >= self.fresh_until and any(one.incarnation for one in sent.instances.values()):
+            options = {"replicationFactor": sent.replicas, "zoneAware": sent.zone_aware, "keyHash": sent.key_hash}
+            self.receive("ring", {**options, "instances": [], "leaderId": None}, first=False)
+            self.announce(before)
 
     def _first_answers(self) -> bool:
         """Asks for the stream, because a daemon that is starting refuses only that."""
