@@ -43,6 +43,10 @@ class RingChangesTest {
   private static final String DEFAULT = "default: {tokens_observe_period: 0s}";
   private static final String CACHE = "cache: {tokens_observe_period: 0s}";
 
+  /** The last two are said until a host has met its peer, and until that has yielded. */
+  private static final String STARTING =
+      Requests.UNDECIDED + "|shows other daemons|there are none yet, and it would create them";
+
   @TempDir Path folder;
   private final List<Host> hosts = new ArrayList<>();
 
@@ -105,9 +109,7 @@ class RingChangesTest {
     /** Repeats a request while the cluster starts or elects. */
     String decided(String method, String path, String body) throws Exception {
       return Repeats.whileRefused(
-          Requests.UNDECIDED,
-          () -> ask(method, path, body),
-          answer -> answer.startsWith("5") ? answer : "");
+          STARTING, () -> ask(method, path, body), answer -> answer.startsWith("5") ? answer : "");
     }
 
     String health() throws Exception {

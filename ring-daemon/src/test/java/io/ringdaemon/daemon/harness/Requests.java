@@ -36,7 +36,8 @@ public final class Requests {
           "this daemon is starting",
           "hasn't found its cluster",
           "can't tell yet whether the ring",
-          "is starting them in the ring");
+          "is starting them in the ring",
+          "grants nothing until the store of the ring");
 
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
