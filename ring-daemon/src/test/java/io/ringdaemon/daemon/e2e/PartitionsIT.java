@@ -47,6 +47,7 @@ class PartitionsIT {
       for (int i = 0; i < 3; i++) {
         add(cluster, i, seed);
       }
+      cluster.settled(cluster.nodes, START);
       DaemonProcess asked = cluster.nodes.get(0);
       cluster.until(START, "3 active", () -> states(asked).equals("0:active 1:active 2:active"));
       Thread client = new Thread(() -> lookUp(asked), "client");
@@ -75,7 +76,7 @@ class PartitionsIT {
         stopped = true;
         client.join();
       }
-      assertThat(failures).isEmpty();
+      assertThat(failures).as(cluster::logs).isEmpty();
       assertThat(answers).hasPositiveValue();
       ownerIsKilledAndForgotten(cluster, asked);
     }
@@ -95,6 +96,7 @@ class PartitionsIT {
               "--set=rings.default.instance_zone=" + zone);
         }
       }
+      cluster.settled(cluster.nodes, START); // an owner can be known before its instance
       DaemonProcess asked = cluster.node("zone-b-0");
       cluster.until(
           START,
@@ -120,7 +122,7 @@ class PartitionsIT {
         stopped = true;
         client.join();
       }
-      assertThat(failures).isEmpty();
+      assertThat(failures).as(cluster::logs).isEmpty();
       assertThat(answers).hasPositiveValue();
       assertThat(asked.metric("ring_daemon_partitions_without_owner")).isZero();
     }
