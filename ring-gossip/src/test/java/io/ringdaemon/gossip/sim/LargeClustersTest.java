@@ -1,6 +1,7 @@
 package io.ringdaemon.gossip.sim;
 
 import io.ringdaemon.Sample;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
@@ -15,31 +16,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("large")
 @Execution(ExecutionMode.CONCURRENT)
 class LargeClustersTest {
+  /** CI takes one of them for each commit. */
   static List<Arguments> clusters() {
-    return Sample.of(
-        List.of(
-            Arguments.of("large-cluster", 300),
-            Arguments.of("rolling-restart", 100),
-            Arguments.of("join-through-one-seed", 100)),
-        3,
-        0);
+    List<Arguments> all = new ArrayList<>();
+    all.add(Arguments.of(Scenarios.named("large-cluster"), 300));
+    all.add(Arguments.of(Scenarios.named("rolling-restart"), 100));
+    all.add(Arguments.of(Scenarios.named("join-through-one-seed"), 100));
+    RealMeshStories.ALL.forEach(scenario -> all.add(Arguments.of(scenario, 100)));
+    return Sample.of(all, all.size(), 0);
   }
 
   @ParameterizedTest
   @MethodSource("clusters")
-  void keepTheirGuarantees(String scenario, int nodes) throws Throwable {
-    Seeds.all(Scenarios.named(scenario), nodes);
-  }
-
-  /** CI takes one of them for each commit. */
-  static List<Scenario> realMesh() {
-    return Sample.of(RealMeshStories.ALL, RealMeshStories.ALL.size(), 0);
-  }
-
-  @ParameterizedTest
-  @MethodSource("realMesh")
   @Execution(ExecutionMode.SAME_THREAD) // to save memory
-  void keepThemOnTheRealMesh(Scenario scenario) throws Throwable {
-    Seeds.all(scenario, 100);
+  void keepTheirGuarantees(Scenario scenario, int nodes) throws Throwable {
+    Seeds.all(scenario, nodes);
   }
 }

@@ -33,7 +33,7 @@ class MutationTest {
   @TempDir Path folder;
 
   static List<Mutation> mutations() {
-    return Sample.of(Mutation.ALL, 10, 0);
+    return Sample.of(Mutation.ALL, 20, 0);
   }
 
   @Test
