@@ -266,6 +266,7 @@ class ChangesIT {
             () -> through.ask(request).orElseThrow(),
             HttpResponse::body);
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    assertThat(answer.body()).contains("\"resignedId\":\"ring-");
     return DaemonProcess.JSON.readTree(answer.body()).path("epoch").asLong();
   }
 }
