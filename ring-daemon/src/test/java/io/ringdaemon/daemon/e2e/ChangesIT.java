@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -259,14 +260,17 @@ class ChangesIT {
   private static long resign(DaemonProcess through) throws Exception {
     HttpRequest.Builder request =
         through.to("/api/v1/rings/default/leader/resign").POST(BodyPublishers.noBody());
-    cluster.leader();
+    AtomicReference<String> leader = new AtomicReference<>();
     HttpResponse<String> answer =
         Repeats.whileRefused(
             Requests.UNDECIDED + "|has no leader at the moment",
-            () -> through.ask(request).orElseThrow(),
+            () -> {
+              leader.set(cluster.leader().name);
+              return through.ask(request).orElseThrow();
+            },
             HttpResponse::body);
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-    assertThat(answer.body()).contains("\"resignedId\":\"ring-");
+    assertThat(answer.body()).contains("\"resignedId\":\"" + leader.get() + "\"");
     return DaemonProcess.JSON.readTree(answer.body()).path("epoch").asLong();
   }
 }
