@@ -7,6 +7,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.NoRouteToHostException;
@@ -32,8 +33,12 @@ public abstract class NettyNetwork implements NetworkServices {
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("mesh-io", true), NioIoHandler.newFactory());
 
-  /** Closed first; all other channels are closed with the I/O thread. */
-  protected final ChannelGroup channels = new DefaultChannelGroup(group.next(), true);
+  /**
+   * Closed first; all other channels are closed with the I/O thread. That thread can't run the
+   * group's listeners, because one of them ends it.
+   */
+  protected final ChannelGroup channels =
+      new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
   protected final AtomicBoolean closing = new AtomicBoolean();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
