@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -98,6 +99,16 @@ public interface Mesh {
    * Sends a message to a peer. Dropped and counted if the peer is unreachable or reads too slowly.
    */
   void send(NodeLife to, byte[] message);
+
+  /**
+   * Sends a message so that those of {@link #send} don't wait behind it. Completes when it is no
+   * longer under way: with false if its connection has failed. On the loop; {@code message} must
+   * not change.
+   */
+  default CompletionStage<Boolean> sendBulk(NodeLife to, byte[] message) {
+    send(to, message);
+    return CompletableFuture.completedFuture(true);
+  }
 
   /** Makes {@link #send} use a new connection to the peer, because the old one may be broken. */
   default void reconnect(NodeLife peer) {}

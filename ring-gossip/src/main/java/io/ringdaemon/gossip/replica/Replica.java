@@ -47,6 +47,12 @@ public final class Replica {
   private static final int MAX_RELAYED_REPLIES = 16;
   private static final int MAX_RELAYED_BYTES = 25_000;
 
+  /**
+   * A larger change, such as a table from the disk, isn't broadcast. That would hold up the loop
+   * and the links, although peers usually have it. They fetch what they lack.
+   */
+  private static final int MAX_BROADCAST_BYTES = 1 << 20;
+
   /** How long, and how many, tombstones are kept. */
   public record Retention(Duration tombstones, int mostTombstones) {}
 
@@ -134,6 +140,9 @@ public final class Replica {
   public <V extends Mergeable<V>> List<Directive> onLocalUpdate(
       Key<V> key, V updated, Instant now) {
     List<String> ids = write(key, updated, now);
+    if (ids.size() > MAX_RELAYED_REPLIES && bytes(updated.only(ids)) > MAX_BROADCAST_BYTES) {
+      return List.of(new NotifyWatchers(key.name()));
+    }
     return ids.isEmpty() ? List.of() : changed(key.name(), ids, true, now);
   }
 
@@ -246,8 +255,11 @@ public final class Replica {
     if (requestedEntries <= 1 || requestedEntries > MAX_RELAYED_REPLIES) {
       return requestedEntries > 1;
     }
-    long bytes = part.pieces(MAX_RELAYED_BYTES).stream().mapToLong(Mergeable.Piece::bytes).sum();
-    return bytes * requestedEntries > (long) MAX_RELAYED_BYTES * part.content().size();
+    return bytes(part) * requestedEntries > (long) MAX_RELAYED_BYTES * part.content().size();
+  }
+
+  private static long bytes(Mergeable<?> value) {
+    return value.pieces(MAX_RELAYED_BYTES).stream().mapToLong(Mergeable.Piece::bytes).sum();
   }
 
   private void mergeAbridged(NodeLife from, Update<?> update, EventTime at, List<Directive> todo) {

@@ -116,6 +116,18 @@ final class ExchangeMonitor {
     }
   }
 
+  /**
+   * Many new entries have arrived. Exchanges with all peers wait for them, but only one peer sends
+   * them, so the others get more time too.
+   */
+  void onDownload() {
+    open.forEach(
+        (peer, attempts) -> {
+          attempts.timer.cancel();
+          await(peer, attempts);
+        });
+  }
+
   private void await(NodeLife peer, Attempts attempts) {
     attempts.timer = world.loop().after(RETRY, () -> onTimeout(peer, attempts));
   }

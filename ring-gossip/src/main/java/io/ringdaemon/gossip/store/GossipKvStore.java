@@ -61,8 +61,8 @@ import org.jspecify.annotations.Nullable;
  * directives over a {@link Mesh}. A compare-and-set never conflicts, because each node changes only
  * its own copy; all other nodes merge the change.
  *
- * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> those of the replica and of the mesh's
- * send queues.
+ * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> those of the replica, of the {@link
+ * Outbox} and of the mesh's send queues.
  */
 public final class GossipKvStore implements KvStore, Mesh.Listener {
   private static final System.Logger LOG = System.getLogger(GossipKvStore.class.getName());
@@ -80,9 +80,6 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private static final int MAX_TOMBSTONES = 10_000;
   private static final int MAX_AWAITED_EXCHANGES = 64;
 
-  /** A message of this size takes more than one packet in any network. */
-  private static final int LARGE_MESSAGE = 10_000;
-
   /** Watchers that take longer than this get at most a fifth of the loop's time. */
   private static final long SLOW_WATCHER = Duration.ofMillis(2).toNanos();
 
@@ -97,6 +94,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private final MeshLiveness liveness;
   private final RestartAges restarts = new RestartAges();
   private final MeshCourier courier;
+  private final Outbox outbox;
   private final Routing routing;
   private final GossipMetrics metrics;
   private final GossipDelay delay;
@@ -177,6 +175,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     this.routing = new Routing(world, mesh, config.gossipNodes(), config.zoneRouting());
     this.metrics = new GossipMetrics(metrics, replica);
     this.delay = new GossipDelay(metrics, world.nanoTime());
+    this.outbox = new Outbox(world, mesh, metrics);
     this.courier =
         new MeshCourier(
             world, mesh, liveness, (to, message) -> send(to, encoded(message)), metrics);
@@ -503,7 +502,9 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   }
 
   private void awaitDrained(CompletableFuture<Void> drained, long deadline) {
-    if (!replica.hasUnsent() || routing.reachable().isEmpty() || world.nanoTime() > deadline) {
+    if ((!replica.hasUnsent() && outbox.isEmpty())
+        || routing.reachable().isEmpty()
+        || world.nanoTime() > deadline) {
       drained.complete(null);
     } else {
       world.loop().after(Duration.ofMillis(20), () -> awaitDrained(drained, deadline));
@@ -551,7 +552,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       livenessChanged(from.name());
     }
     metrics.received(message.kind(), bytes.length);
-    if (bytes.length >= LARGE_MESSAGE) {
+    if (bytes.length >= Outbox.LARGE_MESSAGE) {
       monitor.onLargeMessage(from);
       replica.onLargeMessage(world.nanoTime());
     }
@@ -567,7 +568,11 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
         message instanceof Message.Direct || !handled
             ? List.of()
             : replica.onMessage(from, message, eventTime());
-    history.received(world.now(), from, bytes.length, message, changed(todo));
+    List<String> changed = changed(todo);
+    history.received(world.now(), from, bytes.length, message, changed);
+    if (bytes.length >= Outbox.LARGE_MESSAGE && !changed.isEmpty()) {
+      monitor.onDownload();
+    }
     if (message instanceof Message.Direct direct) {
       deliver(from, direct);
     }
@@ -902,10 +907,11 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       }
       return;
     }
-    int bytes = message.bytes.length;
-    metrics.sent(message.message.kind(), bytes, routing.inOtherZone(to));
-    history.sent(world.now(), to, bytes, message.message);
-    mesh.send(to, message.bytes);
+    if (outbox.send(to, message.message, message.bytes)) {
+      int bytes = message.bytes.length;
+      metrics.sent(message.message.kind(), bytes, routing.inOtherZone(to));
+      history.sent(world.now(), to, bytes, message.message);
+    }
   }
 
   private void sendToOther(NodeLife to, Updates updates) {

@@ -33,12 +33,13 @@ final class RepeatedRemovals {
   private final Map<Name, Long> removed = BoundedMap.fifo(MAX);
 
   /**
-   * Notes which entries a local change removed, and returns their ids. Rings of applications are
-   * left out: other programs don't have them, and their many removals would push out the others.
+   * Notes which entries a local change removed, and returns their ids. Tables and rings of
+   * applications are left out: other programs don't have them, and their many removals would push
+   * out the others.
    */
   <V extends Mergeable<V>> List<String> onLocalChange(Key<V> key, V before, V after) {
     List<String> ids = new ArrayList<>();
-    if (key.codec().quota() != Quota.APPLICATIONS && after.tombstones() > before.tombstones()) {
+    if (key.codec().quota() == Quota.CLUSTER && after.tombstones() > before.tombstones()) {
       before.eachEntry(
           (id, timestamp, hash) -> {
             if (isRemoved(after, id) && !isRemoved(before, id)) {

@@ -128,6 +128,10 @@ public abstract class MeshContract {
             return answered.get() == 1_100;
           });
       RealNode.await(
+          "the round trip is known",
+          SOON,
+          () -> b.mesh.roundTrip(b.mesh.peers().get(0)).isPresent());
+      RealNode.await(
           "10 MB arrive",
           SOON.multipliedBy(2),
           () -> {

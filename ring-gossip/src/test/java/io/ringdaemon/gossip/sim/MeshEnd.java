@@ -292,7 +292,16 @@ final class MeshEnd implements Mesh {
 
   @Override
   public void send(NodeLife to, byte[] message) {
-    mesh.carry(this, to, message);
+    mesh.carry(this, to, SimulatedMesh.Lane.UPDATES, message);
+  }
+
+  @Override
+  public CompletionStage<Boolean> sendBulk(NodeLife to, byte[] message) {
+    long queued = mesh.carry(this, to, SimulatedMesh.Lane.BULK, message);
+    CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    loop.after(
+        mesh.conditions().mean().multipliedBy(2).plusNanos(queued), () -> ended.complete(true));
+    return ended;
   }
 
   @Override

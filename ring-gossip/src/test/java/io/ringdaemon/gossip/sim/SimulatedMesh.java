@@ -31,6 +31,15 @@ public final class SimulatedMesh implements Network {
   private static final Duration ROUND = Duration.ofSeconds(1);
   private static final int DOUBTERS = 5;
   private static final int SOCKET_BUFFERS = 12 << 20;
+  private static final int PACKET = 1_400;
+  private static final long ROUTER_QUEUE = Duration.ofMillis(200).toNanos();
+
+  enum Lane {
+    UPDATES,
+    BULK
+  }
+
+  private record Connection(NodeLife from, NodeLife to, Lane lane) {}
 
   final VirtualTime time;
   final SplittableRandom chance;
@@ -41,7 +50,10 @@ public final class SimulatedMesh implements Network {
   private int maxMessage = Integer.MAX_VALUE;
   private long bandwidth; // bytes per second; 0: unlimited
   private final Map<String, Bottleneck> slowReaders = new HashMap<>();
-  private final Map<List<NodeLife>, Bottleneck> connections = new HashMap<>();
+  private final Map<String, Bottleneck> thinLinks = new HashMap<>();
+  private final Map<Connection, Long> lastArrivals = new HashMap<>(); // on thin links
+
+  private final Map<Connection, Bottleneck> connections = new HashMap<>();
   private boolean doubting;
   private long changedAt;
   private long cutSince = -1;
@@ -88,6 +100,24 @@ public final class SimulatedMesh implements Network {
    */
   void bandwidth(long bytesPerSecond) {
     bandwidth = bytesPerSecond;
+  }
+
+  /**
+   * From now on all that a node sends shares a link of this speed. A single packet waits for
+   * earlier messages of its own connection, and for others only as long as a router keeps them.
+   */
+  Bottleneck thinLink(String name, long bytesPerSecond) {
+    thinLinks.put(name, new Bottleneck(time, bytesPerSecond, SOCKET_BUFFERS));
+    return thinLinks.get(name);
+  }
+
+  private long nanosOnThinLink(Connection connection, int size) {
+    Bottleneck link = thinLinks.get(connection.from.name());
+    if (link == null) {
+      return 0;
+    }
+    long wait = Math.min(link.add(size), size > PACKET ? Long.MAX_VALUE : ROUTER_QUEUE);
+    return lastArrivals.merge(connection, time.nanoTime() + wait, Math::max) - time.nanoTime();
   }
 
   /**
@@ -348,26 +378,31 @@ public final class SimulatedMesh implements Network {
         || present.stream().anyMatch(helper -> direct(a, helper) && direct(helper, b));
   }
 
-  void carry(MeshEnd from, NodeLife address, byte[] message) {
+  /** Returns for how many nanoseconds the message is queued. */
+  long carry(MeshEnd from, NodeLife address, Lane lane, byte[] message) {
     messages++;
     bytes += message.length;
     MeshEnd to = ends.get(address);
     if (to == null || to.gone() || !cuts.open(from.number(), to.number())) {
-      return;
+      return 0;
     }
     if (message.length > Math.min(maxMessage, Wire.MAX_FRAME) || conditions.loses(chance)) {
-      return;
+      return 0;
     }
+    Connection connection = new Connection(from.id(), address, lane);
     Bottleneck bottleneck = slowReaders.get(address.name());
     if (bottleneck == null && bandwidth > 0) {
       bottleneck =
           connections.computeIfAbsent(
-              List.of(from.id(), address), any -> new Bottleneck(time, bandwidth, Wire.MAX_FRAME));
+              connection, any -> new Bottleneck(time, bandwidth, Wire.MAX_FRAME));
     }
     if (bottleneck != null && bottleneck.isFull()) {
-      return;
+      return 0;
     }
-    long queued = bottleneck == null ? 0 : bottleneck.add(message.length);
+    long queued =
+        bottleneck == null
+            ? nanosOnThinLink(connection, message.length)
+            : bottleneck.add(message.length);
     for (int copies = conditions.copies(chance); copies > 0; copies--) {
       time.after(
           conditions.delay(chance).plusNanos(queued),
@@ -377,6 +412,7 @@ public final class SimulatedMesh implements Network {
             }
           });
     }
+    return queued;
   }
 
   /** Says goodbye to whoever is there; who misses it takes the node for dead in time. */

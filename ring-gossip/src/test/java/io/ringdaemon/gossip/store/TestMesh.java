@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 
 /**
  * A mesh that knows the truth: who is linked is alive, everybody else dead after three seconds.
@@ -31,6 +32,10 @@ final class TestMesh {
   double loss;
   long bytes;
   long bytesAbroad;
+
+  /** Gets each large message, and says when it is no longer under way. */
+  Function<byte[], CompletionStage<Boolean>> onBulk =
+      message -> CompletableFuture.completedFuture(true);
 
   TestMesh(VirtualTime time, long seed) {
     this.time = time;
@@ -129,6 +134,12 @@ final class TestMesh {
               Duration.ofMillis(1 + chance.nextInt(20)), () -> other.receive(id, message.clone()));
         }
       }
+    }
+
+    @Override
+    public CompletionStage<Boolean> sendBulk(NodeLife to, byte[] message) {
+      send(to, message);
+      return onBulk.apply(message);
     }
 
     @Override

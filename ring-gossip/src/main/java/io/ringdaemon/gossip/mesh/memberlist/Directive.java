@@ -9,6 +9,9 @@ sealed interface Directive {
   /** Send encoded messages in one packet. */
   record Send(Endpoint to, List<byte[]> messages, boolean checksum) implements Directive {}
 
+  /** A ping with this number is being sent, so its round trip can be measured. */
+  record Pinged(Endpoint to, long sequence) implements Directive {}
+
   /** Ping on a stream; an answer in time goes to {@link Swim#answeredOnStream}. */
   record PingOnStream(Endpoint to, Message.Ping ping, Duration timeout) implements Directive {}
 

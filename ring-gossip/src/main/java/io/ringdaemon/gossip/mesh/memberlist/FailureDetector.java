@@ -105,6 +105,7 @@ final class FailureDetector {
     Probe next = new Probe(node, nextSequence(), now + patience);
     probe = next;
     Ping ping = new Ping(next.sequence, node.name(), source());
+    out.accept(new Directive.Pinged(node.alive().endpoint(), next.sequence));
     if (node.state() == NodeState.SUSPECT) { // so that it can refute that at once
       Suspect suspect = new Suspect(next.incarnation, node.name(), members.self().name());
       out.accept(

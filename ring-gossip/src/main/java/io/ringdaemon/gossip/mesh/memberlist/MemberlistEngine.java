@@ -21,6 +21,7 @@ import io.ringdaemon.gossip.mesh.peers.PeerMemory;
 import io.ringdaemon.gossip.mesh.peers.PeerMesh;
 import io.ringdaemon.gossip.mesh.peers.PeerTable;
 import io.ringdaemon.gossip.mesh.peers.Problems;
+import io.ringdaemon.gossip.mesh.peers.RoundTrips;
 import io.ringdaemon.gossip.mesh.security.ConnectionFailure;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.HostNetwork;
@@ -98,6 +99,7 @@ public final class MemberlistEngine implements MeshEngine {
   private final MeshConfig config;
   private final World world;
   private final PeerTable peers;
+  private final RoundTrips roundTrips;
   private final MeshMetrics metrics;
   private final Problems problems;
   private final Packets packets;
@@ -134,6 +136,7 @@ public final class MemberlistEngine implements MeshEngine {
     config = context.config();
     world = context.world();
     peers = context.peers();
+    roundTrips = context.roundTrips();
     metrics = context.metrics();
     problems = context.problems();
     this.packets = packets;
@@ -215,6 +218,8 @@ public final class MemberlistEngine implements MeshEngine {
             .with()
             .address()
             .ifPresent(address -> exchange(address, false, Wire.Delivery.IGNORED));
+      } else if (directive instanceof Directive.Pinged ping) {
+        ping.to().address().ifPresent(to -> roundTrips.onPing(ping.sequence(), to.toString()));
       } else if (directive instanceof Directive.PingOnStream ping) {
         pingOnStream(ping);
       } else if (directive instanceof Directive.Changed changed) {
@@ -606,6 +611,9 @@ public final class MemberlistEngine implements MeshEngine {
   }
 
   private void onMessage(Message message, Endpoint from) {
+    if (message instanceof Ack ack) {
+      roundTrips.onAnswer(ack.sequence());
+    }
     if (message instanceof User user) {
       onUser(user, () -> from.address().map(it -> peerAt(it.toString())).orElse(NodeLife.UNKNOWN));
     } else if (message instanceof Ack ack && pings.containsKey(ack.sequence())) {

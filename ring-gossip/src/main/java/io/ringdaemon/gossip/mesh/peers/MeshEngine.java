@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -25,6 +26,7 @@ public interface MeshEngine {
       TaskRunner tasks,
       PeerTable peers,
       Problems problems,
+      RoundTrips roundTrips,
       PeerMesh.Events events) {}
 
   /** Listens on an IP literal, and completes with the port. May block; not on the loop. */
@@ -53,6 +55,12 @@ public interface MeshEngine {
 
   /** Sends a message of the application. */
   void send(String address, byte[] message);
+
+  /** See {@link PeerMesh#sendBulk}. An engine that keeps no connections open just sends it. */
+  default CompletionStage<Boolean> sendBulk(String address, byte[] message) {
+    send(address, message);
+    return CompletableFuture.completedFuture(true);
+  }
 
   /** Makes {@link #send} use a new connection, if this engine keeps connections open. */
   default void reconnect(String address) {}

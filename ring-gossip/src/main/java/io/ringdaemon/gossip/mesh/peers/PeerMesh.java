@@ -81,6 +81,7 @@ public final class PeerMesh implements Mesh {
   private final TaskRunner tasks;
   private final PeerTable peers;
   private final Problems problems;
+  private final RoundTrips roundTrips;
   private final NodeLife id;
   private final MeshEngine engine;
   private final HostNetwork network;
@@ -136,10 +137,12 @@ public final class PeerMesh implements Mesh {
             new WatchedFiles.Content<>(config.security().protection(), new Credentials.None(), ""));
     resolver = new Resolver(world, services);
     problems = new Problems(world, config);
+    roundTrips = new RoundTrips(world);
     former = new FormerPeers(config.seeds());
     engine =
         protocol.apply(
-            new MeshEngine.Context(config, world, metrics, tasks, peers, problems, new Events()));
+            new MeshEngine.Context(
+                config, world, metrics, tasks, peers, problems, roundTrips, new Events()));
     rejoin =
         new Rejoin(
             world,
@@ -215,7 +218,12 @@ public final class PeerMesh implements Mesh {
 
   @Override
   public List<String> problems() {
-    return Stream.concat(credentialProblem().stream(), problems.lines().stream()).toList();
+    return Stream.of(
+            credentialProblem().stream(),
+            problems.lines().stream(),
+            roundTrips.problem(peers.snapshot(), config.pingInterval()).stream())
+        .flatMap(lines -> lines)
+        .toList();
   }
 
   @Override
@@ -283,6 +291,21 @@ public final class PeerMesh implements Mesh {
                 .filter(address -> running())
                 .ifPresentOrElse(
                     address -> engine.send(address, copy), () -> metrics.dropped("unreachable")));
+  }
+
+  @Override
+  public CompletionStage<Boolean> sendBulk(NodeLife to, byte[] message) {
+    Optional<String> address = peers.reachableAddress(to).filter(any -> running());
+    if (address.isEmpty()) {
+      metrics.dropped("unreachable");
+      return CompletableFuture.completedFuture(false);
+    }
+    return engine.sendBulk(address.get(), message);
+  }
+
+  /** See {@link RoundTrips#of}. Any thread. */
+  public Optional<Duration> roundTrip(Peer peer) {
+    return roundTrips.of(peer);
   }
 
   @Override
@@ -578,6 +601,7 @@ public final class PeerMesh implements Mesh {
     }
     hasChanges = false;
     peers.showDuplicates();
+    roundTrips.retain(peers.snapshot());
     peers.refresh();
     if (now - lastCredentialCheck >= CREDENTIALS_INTERVAL.toNanos()
         && !(credentials.value() instanceof Credentials.None)) {

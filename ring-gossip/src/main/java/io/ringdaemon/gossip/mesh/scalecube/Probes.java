@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
+import io.ringdaemon.gossip.mesh.peers.RoundTrips;
 import io.ringdaemon.gossip.mesh.scalecube.link.Handshake;
 import io.ringdaemon.gossip.mesh.scalecube.link.Link;
 import io.ringdaemon.gossip.mesh.scalecube.link.Links;
@@ -36,6 +37,7 @@ public final class Probes {
 
   private final World world;
   private final Links links;
+  private final RoundTrips roundTrips;
   private final ObjLongConsumer<String> onAnswer;
   private final Runnable onReplaced;
   private final Map<Long, PendingProbe> open = new HashMap<>();
@@ -44,11 +46,17 @@ public final class Probes {
    * @param onAnswer gets the address of a peer that has answered for itself, and when it was asked
    * @param onReplaced is called when {@link #probeAnew} has closed connections
    */
-  public Probes(World world, Links links, ObjLongConsumer<String> onAnswer, Runnable onReplaced) {
+  public Probes(
+      World world,
+      Links links,
+      RoundTrips roundTrips,
+      ObjLongConsumer<String> onAnswer,
+      Runnable onReplaced) {
     this.onAnswer = onAnswer;
     this.onReplaced = onReplaced;
     this.world = world;
     this.links = links;
+    this.roundTrips = roundTrips;
   }
 
   /** Completes with whether this process of a peer answers. */
@@ -152,6 +160,9 @@ public final class Probes {
     long id = world.chance().nextInt(1, Integer.MAX_VALUE); // other nodes can't guess it
     Loop.Timer timer = world.loop().after(timeout, () -> complete(id, Optional.empty()));
     open.put(id, new PendingProbe(receiver, answer, timer));
+    if (lane == Link.Lane.MEMBERSHIP && target.isEmpty() && isConnected(receiver)) {
+      roundTrips.onPing(id, receiver);
+    }
     links.send(
         receiver,
         lane,
@@ -184,6 +195,7 @@ public final class Probes {
 
   /** Handles a reply. It is ignored unless it comes from the address that was probed. */
   public void onReply(Hello from, ProbeReply reply) {
+    roundTrips.onAnswer(reply.getId());
     PendingProbe probe = open.get(reply.getId());
     if (probe != null && probe.address.equals(from.getAddress())) {
       complete(

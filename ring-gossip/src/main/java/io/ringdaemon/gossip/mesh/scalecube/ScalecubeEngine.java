@@ -70,6 +70,7 @@ public final class ScalecubeEngine implements MeshEngine {
   private final String memberId;
   private final Links links;
   private final Probes probes;
+  private final BulkLane bulk;
   private final ProbeTimeout probeTimeout;
   private final DialBack dialBack;
   private final RecordWatch records;
@@ -145,7 +146,10 @@ public final class ScalecubeEngine implements MeshEngine {
     memberId = goodbyes.memberId();
     ScalecubeMetrics counters = new ScalecubeMetrics(registry);
     probeTimeout = new ProbeTimeout(world, timing, counters.health, this::calmsDown);
-    probes = new Probes(world, links, probeTimeout::onAnswer, mesh::onConnectionsBroken);
+    bulk = new BulkLane(world.loop(), links);
+    probes =
+        new Probes(
+            world, links, context.roundTrips(), probeTimeout::onAnswer, mesh::onConnectionsBroken);
     dialBack = new DialBack(world, links, probes, peers, context.problems());
     records = new RecordWatch(peers, memberId);
     suspicions = new SuspicionTracker(peers, records::suspects);
@@ -209,8 +213,16 @@ public final class ScalecubeEngine implements MeshEngine {
 
   @Override
   public void send(String address, byte[] message) {
-    Frame frame = Frame.newBuilder().setGossip(UnsafeByteOperations.unsafeWrap(message)).build();
-    links.send(address, Link.Lane.GOSSIP, frame, Wire.Delivery.IGNORED);
+    links.send(address, Link.Lane.GOSSIP, frameOf(message), Wire.Delivery.IGNORED);
+  }
+
+  @Override
+  public CompletionStage<Boolean> sendBulk(String address, byte[] message) {
+    return bulk.send(address, frameOf(message));
+  }
+
+  private static Frame frameOf(byte[] message) {
+    return Frame.newBuilder().setGossip(UnsafeByteOperations.unsafeWrap(message)).build();
   }
 
   @Override
@@ -347,7 +359,11 @@ public final class ScalecubeEngine implements MeshEngine {
         }
         case GOODBYE -> onGoodbye(peer, frame.getGoodbye());
         case PROBE -> onProbe(link, peer, frame.getProbe());
-        case PROBE_REPLY -> probes.onReply(peer, frame.getProbeReply());
+        case PROBE_REPLY -> {
+          if (!bulk.onReply(link, frame.getProbeReply())) {
+            probes.onReply(peer, frame.getProbeReply());
+          }
+        }
         case DIALED_BACK -> dialBack.onDialedBack(peer, frame.getDialedBack());
         case HELLO, REFUSAL, KIND_NOT_SET -> links.malformed(link, "out of order");
       }
@@ -389,6 +405,11 @@ public final class ScalecubeEngine implements MeshEngine {
       if (logLimiter.allows(link.host(), world.nanoTime())) {
         LOG.warn("peer={} malformed: {}; connection closed", link.address(), what);
       }
+    }
+
+    @Override
+    public void closed(Link link) {
+      bulk.onClosed(link);
     }
 
     /** The peer may have crashed. Connects to it at once, and suspects it if that fails. */

@@ -40,7 +40,9 @@ class CallsThatEndTest {
   private final PeerTable peers = new PeerTable(node.world(), ME, change -> {});
   private final Links links =
       new Links(node.world(), wire, new MeshMetrics(Metrics.noop(), List::of), new Events());
-  private final Probes probes = new Probes(node.world(), links, (address, began) -> {}, () -> {});
+  private final Probes probes =
+      new Probes(
+          node.world(), links, new RoundTrips(node.world()), (address, began) -> {}, () -> {});
   private final Problems problems =
       new Problems(node.world(), TestMeshConfig.of("me", 1, "10.0.0.1", 1).build());
   private final DialBack dialBack = new DialBack(node.world(), links, probes, peers, problems);

@@ -6,6 +6,7 @@ import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.peers.Member;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerTable;
+import io.ringdaemon.gossip.mesh.peers.RoundTrips;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
 import io.ringdaemon.gossip.mesh.scalecube.VirtualCluster.Node;
 import io.ringdaemon.gossip.mesh.scalecube.link.IgnoredEvents;
@@ -160,7 +161,7 @@ class MeshChurnTest {
       MeshMetrics metrics = new MeshMetrics(Metrics.noop(), List::of);
       ScalecubeMetrics counters = new ScalecubeMetrics(Metrics.noop());
       Links links = new Links(world, wire, metrics, this);
-      probes = new Probes(world, links, (address, began) -> {}, () -> {});
+      probes = new Probes(world, links, new RoundTrips(world), (address, began) -> {}, () -> {});
       Fanout fanout = new Fanout(peers, new NodeLife("lone", 1), MeshRules.CURRENT, world);
       transport =
           new MeshTransport(

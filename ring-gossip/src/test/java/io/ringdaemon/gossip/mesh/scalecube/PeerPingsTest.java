@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.gossip.mesh.peers.HealthScore;
 import io.ringdaemon.gossip.mesh.peers.PeerTable;
+import io.ringdaemon.gossip.mesh.peers.RoundTrips;
 import io.ringdaemon.gossip.mesh.scalecube.link.IgnoredEvents;
 import io.ringdaemon.gossip.mesh.scalecube.link.Link;
 import io.ringdaemon.gossip.mesh.scalecube.link.Links;
@@ -38,7 +39,9 @@ class PeerPingsTest {
   private final TestWire wire = new TestWire();
   private final Links links =
       new Links(node.world(), wire, new MeshMetrics(Metrics.noop(), List::of), new Replies());
-  private final Probes probes = new Probes(node.world(), links, (address, began) -> {}, () -> {});
+  private final Probes probes =
+      new Probes(
+          node.world(), links, new RoundTrips(node.world()), (address, began) -> {}, () -> {});
   private final MeshTiming timing = new MeshTiming(Duration.ofSeconds(1));
   private final NodeLife self = new NodeLife("me", 1);
   private final Fanout fanout =

@@ -26,12 +26,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Link {
   /**
-   * The purpose of a connection. Pings have one of their own, so that they never wait behind
-   * updates.
+   * The purpose of a connection. Pings never wait behind updates, and neither of them behind large
+   * messages.
    */
   public enum Lane {
     MEMBERSHIP,
     GOSSIP,
+    BULK,
     /** For one probe, which shows whether the peer or only the connection has stopped answering. */
     SPARE,
     INBOUND

@@ -30,9 +30,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All connections of this node: two to each peer that it sends to (one for membership, one for
- * updates), and those that peers opened. Connects when there is something to send, exchanges
- * introductions, and only then passes frames on.
+ * All connections of this node: one for each {@link Link.Lane} to each peer that it sends to, and
+ * those that peers opened. Connects when there is something to send, exchanges introductions, and
+ * only then passes frames on.
  *
  * <p><b>Threading:</b> confined to the loop; the wire hands over. <b>Time:</b> 1 s to connect, 3 s
  * for the handshake; connections unused for 10 minutes are closed. <b>Bounds:</b> 4,096 connections
@@ -61,6 +61,9 @@ public final class Links {
 
     /** The peer sent something invalid. The link is closed after this call. */
     default void malformed(Link link, String what) {}
+
+    /** A connection has ended, for whatever reason. */
+    default void closed(Link link) {}
 
     /** The peer closed our membership connection to it. */
     void connectionLost(String address);
@@ -166,6 +169,7 @@ public final class Links {
   public void drop(String address) {
     drop(address, Link.Lane.MEMBERSHIP);
     drop(address, Link.Lane.GOSSIP);
+    drop(address, Link.Lane.BULK);
   }
 
   /** Closes one of our connections to an address. The next frame opens another. */
@@ -489,6 +493,7 @@ public final class Links {
     inbound.remove(link);
     handshakes.remove(link);
     count();
+    events.closed(link);
     return true;
   }
 
