@@ -386,6 +386,7 @@
     </subpackage>
     <subpackage name="pools">
       <allow pkg="com.fasterxml.jackson.annotation"/>
+      <allow class="com.google.protobuf.ByteString"/>
       <allow pkg="io.ringdaemon.(feature.workers|pool|proto)" regex="true"/>
       <subpackage name="commands">
         <allow pkg="io.ringdaemon.feature.pools.commands"/>

@@ -81,6 +81,8 @@ compiling="$compiling -XX:Tier4BackEdgeThreshold=500000"
 # still counted: otherwise they seem rare and aren't inlined, which halves the samples that the proxy forwards.
 compiling="$compiling -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfilingStartPercentage=33"
 compiling="$compiling -XX:-C1ProfileBranches -XX:-C1ProfileVirtualCalls -XX:-C1ProfileCheckcasts"
+# Java would start up to a dozen compilers, which compete with a daemon that has just started, and take memory.
+compiling="$compiling -XX:CICompilerCount=2"
 
 # A command ends before compiling pays, unless it has TLS or a long response.
 briefly="-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10"
@@ -89,8 +91,44 @@ briefly="-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10"
 # up (newer ones don't either).
 resting="-XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=10000 -XX:GuaranteedSafepointInterval=0"
 
+# Lowers memory_mib to the limit in the file $3 of the control group $2, and of each group above it. They are mounted at $1.
+# A container sees its own group at the top.
+heed_memory_limit() {
+  while :; do
+    if [ -r "$1$2/$3" ] && read -r ring_daemon_line <"$1$2/$3" && [ "$ring_daemon_line" -lt $((memory_mib << 20)) ] 2>/dev/null; then
+      memory_mib=$((ring_daemon_line >> 20))
+    fi
+    [ "$2" != "${2%/*}" ] || return 0
+    set -- "$1" "${2%/*}" "$3"
+  done
+}
+
+# Sets heap_mib: a quarter of the memory of the host or container, from 128 to 512. /proc and /sys are in the folder $1.
+size_heap() {
+  memory_mib=0
+  if [ -r "$1/proc/meminfo" ] && read -r _ ring_daemon_line _ <"$1/proc/meminfo"; then
+    memory_mib=$((ring_daemon_line >> 10))
+  fi
+  [ ! -r "$1/proc/self/cgroup" ] || while IFS=: read -r _ ring_daemon_line ring_daemon_group; do
+    case $ring_daemon_line in
+      "") heed_memory_limit "$1/sys/fs/cgroup" "$ring_daemon_group" memory.max ;;
+      *memory*) heed_memory_limit "$1/sys/fs/cgroup/memory" "$ring_daemon_group" memory.limit_in_bytes ;;
+    esac
+  done <"$1/proc/self/cgroup"
+  heap_mib=$((memory_mib < 512 ? 128 : memory_mib > 2048 ? 512 : memory_mib / 4))
+}
+
 # Adds the daemon's options to flags.
 add_daemon_flags() {
+  # Java would keep a third of the heap for new objects. In a small heap, full tables then cause one full collection after the other.
+  case "$ring_daemon_options ${_JAVA_OPTIONS:-}" in
+    *-Xmx1[0-9][0-9][mM]*) flags="$flags -XX:MaxNewSize=16m" ;;
+    *-Xmx* | *-XX:MaxHeapSize=*) ;;
+    *)
+      size_heap ""
+      flags="$flags -Xmx${heap_mib}m -XX:MaxNewSize=$((heap_mib / 8))m -Dring-daemon.heap-for-limits=$((128 << 20))"
+      ;;
+  esac
   case ${RING_DAEMON_PROFILE:-default} in
     default) flags="$flags $compiling" ;;
     small) flags="$flags -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -Xms12m -Xmn2m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30" ;;

@@ -28,6 +28,8 @@ import java.util.function.ToLongFunction;
  */
 public final class CommandForwarder<C extends Command, T>
     implements CommandProtocol.ClusterView<C> {
+  private static final int LARGE_RESULT = 1 << 20;
+
   /** Executes commands on this node. */
   public interface Executor<C, T> {
     /** The version of the value that the commands change. */
@@ -58,8 +60,10 @@ public final class CommandForwarder<C extends Command, T>
   private final Map<String, CompletableFuture<Result<T>>> waiting = new HashMap<>();
   private final Map<String, C> commands = new HashMap<>(); // of those that are waiting
   private final Metrics metrics;
+  private final ToLongFunction<T> memory;
   private final LongAdder malformed;
   private boolean tickScheduled;
+  private boolean expiryScheduled;
 
   /**
    * Creates a forwarder and starts to answer other nodes.
@@ -89,6 +93,7 @@ public final class CommandForwarder<C extends Command, T>
     this.self = self;
     this.topic = Courier.topic("change", key);
     this.metrics = metrics;
+    this.memory = memory;
     String ring = watcher.ring().name();
     this.malformed =
         metrics.counter(
@@ -148,6 +153,17 @@ public final class CommandForwarder<C extends Command, T>
       tickScheduled = true;
       world.loop().after(CommandProtocol.TICK, this::tick);
     }
+    if (!expiryScheduled) {
+      expireResults();
+    }
+  }
+
+  /** Otherwise the results of a burst of commands would take memory until the next command. */
+  private void expireResults() {
+    expiryScheduled = protocol.expireResults(world.nanoTime());
+    if (expiryScheduled) {
+      world.loop().after(RecentResults.RETENTION, this::expireResults);
+    }
   }
 
   private void tick() {
@@ -157,7 +173,7 @@ public final class CommandForwarder<C extends Command, T>
 
   private void execute(Directive<C, T> directive) {
     if (directive instanceof Directive.Send<C, T> send) {
-      courier.send(send.to(), topic, codec.encode(send.message()));
+      courier.send(send.to(), topic, codec.encode(sendable(send)));
     } else if (directive instanceof Directive.Execute<C, T> execute) {
       execute(execute.request());
     } else if (directive instanceof Directive.ApplyForLeader<C, T> apply) {
@@ -188,6 +204,17 @@ public final class CommandForwarder<C extends Command, T>
     } else {
       throw new IllegalStateException("unexpected directive: " + directive);
     }
+  }
+
+  /**
+   * A node repeats its request while a large result travels. That isn't encoded again each time.
+   */
+  private CommandMessage<C, T> sendable(Directive.Send<C, T> send) {
+    return send.message() instanceof CommandMessage.Completed<C, T> completed
+            && courier.isBusy(send.to(), topic)
+            && completed.result().effect().map(memory::applyAsLong).orElse(0L) > LARGE_RESULT
+        ? new CommandMessage.Accepted<>(completed.id())
+        : send.message();
   }
 
   private void execute(Request<C> request) {

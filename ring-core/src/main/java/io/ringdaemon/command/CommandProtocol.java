@@ -69,6 +69,11 @@ public final class CommandProtocol<C extends Command, T> {
 
   static final int MAX_RESULTS = 10_000;
 
+  /**
+   * Only the leader remembers a result that takes more memory. There it shares that with the table.
+   */
+  private static final int MAX_COPIED_RESULT = 256 << 10;
+
   /** How often to call {@link #onTick} while {@link #busy}. */
   public static final Duration TICK = Duration.ofMillis(100);
 
@@ -412,7 +417,9 @@ public final class CommandProtocol<C extends Command, T> {
     if (pending.doubts(result)) {
       return new Directive.Timeout<>(id);
     }
-    results.add(id, pending.request.command(), result, now);
+    if (results.size(result) <= MAX_COPIED_RESULT) {
+      results.add(id, pending.request.command(), result, now);
+    }
     return new Directive.MergeAndAnswer<>(pending.request, result);
   }
 
@@ -541,6 +548,12 @@ public final class CommandProtocol<C extends Command, T> {
               pending.leader.orElseThrow(),
               new CommandMessage.Ask<>(pending.request.withEpoch(view.epoch()))));
     }
+  }
+
+  /** Drops the results that are too old. Returns whether others are left. */
+  boolean expireResults(long now) {
+    results.expire(now);
+    return !results.isEmpty();
   }
 
   /** How many results were dropped early because there were too many. */

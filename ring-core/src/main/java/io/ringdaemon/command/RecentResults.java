@@ -62,7 +62,11 @@ public final class RecentResults<C extends Command, T> {
     }
   }
 
-  private void expire(long now) {
+  boolean isEmpty() {
+    return byId.isEmpty();
+  }
+
+  void expire(long now) {
     Iterator<Entry<C, T>> oldest = byId.values().iterator();
     while (oldest.hasNext()) {
       Entry<C, T> entry = oldest.next();
@@ -74,7 +78,7 @@ public final class RecentResults<C extends Command, T> {
     }
   }
 
-  private long size(Result<T> result) {
+  long size(Result<T> result) {
     return BASE_BYTES + result.effect().map(memory::applyAsLong).orElse(0L);
   }
 

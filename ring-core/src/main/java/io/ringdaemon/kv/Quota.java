@@ -1,5 +1,6 @@
 package io.ringdaemon.kv;
 
+import io.ringdaemon.internal.Heap;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 
@@ -34,7 +35,7 @@ public enum Quota {
 
   /** How much memory all values of this quota may take together. */
   public long maxBytes() {
-    return Runtime.getRuntime().maxMemory() / heapDivisor;
+    return Heap.FOR_LIMITS / heapDivisor;
   }
 
   /**

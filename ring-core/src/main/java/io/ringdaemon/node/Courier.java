@@ -22,6 +22,13 @@ public interface Courier {
   /** Sends a message. It is dropped and counted if the node is unknown or unreachable. */
   void send(NodeLife to, String topic, byte[] message);
 
+  /**
+   * Whether a very large message is on its way to this node, so that another one would be dropped.
+   */
+  default boolean isBusy(NodeLife to, String topic) {
+    return false;
+  }
+
   /** Registers the receiver of a topic. Each topic has at most one. */
   void receive(String topic, Receiver receiver);
 

@@ -33,7 +33,7 @@ final class ElectionPolicy implements Policy {
 
   @Override
   public Items firstItems() {
-    return new Items(ItemList.of(List.of(PoolKind.LEAD), List.of()), ItemList.EMPTY);
+    return new Items(ItemList.of(List.of(PoolKind.LEAD)), ItemList.EMPTY);
   }
 
   @Override

@@ -1,12 +1,15 @@
 package io.ringdaemon.pool;
 
+import com.google.protobuf.ByteString;
 import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.pool.internal.Lists;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRecord;
+import io.ringdaemon.proto.PoolResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,50 +21,50 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A large pool stores its list in <i>pieces</i>, which are named by their hash. Where a piece
  * ends depends on the names alone, so a small change of the list makes few new pieces.
+ *
+ * <p>Data is kept in UTF-8, and shared with the pieces. As a string, one character beyond Latin-1
+ * would double its memory. Protobuf keeps a text in the form in which it was read last, so the data
+ * of a stored piece must only be read as bytes.
  */
 final class ItemList {
-  static final ItemList EMPTY = of(List.of(), List.of());
+  static final ItemList EMPTY = of(List.of());
 
   private static final int ITEMS_PER_PIECE = 256; // on average
   private static final int MAX_PIECE_BYTES = 60 << 10;
   private static final int ID_BYTES = 16;
 
   private final List<String> names;
-  private final Map<String, String> data; // of each name; may be empty
+  private final Map<String, ByteString> data; // of each name; may be empty
   private volatile @Nullable List<String> pieceIds;
   private volatile int bytes; // 0 until it is needed
+  private volatile String tag = ""; // empty until it is needed
+  private @Nullable Trial trial; // confined to the loop
 
-  private ItemList(Map<String, String> data) {
+  private record Trial(PoolEdit edit, ItemList result) {}
+
+  private ItemList(Map<String, ByteString> data) {
     this.names = List.copyOf(data.keySet());
     this.data = data;
   }
 
-  /** {@code data} has one text for each name, or none. Of equal names the first counts. */
-  static ItemList of(List<String> names, List<String> data) {
-    Map<String, String> items = new LinkedHashMap<>();
-    add(names, data, items);
+  /** Items without data. */
+  static ItemList of(List<String> names) {
+    Map<String, ByteString> items = new LinkedHashMap<>();
+    add(names, List.of(), items);
     return new ItemList(items);
   }
 
-  private static void add(List<String> names, List<String> data, Map<String, String> into) {
-    for (int i = 0; i < names.size(); i++) {
-      into.putIfAbsent(names.get(i), data.isEmpty() ? "" : data.get(i).intern());
-    }
+  static ItemList of(PoolEdit edit) {
+    Map<String, ByteString> items = new LinkedHashMap<>();
+    add(edit.getItemsList(), edit.getDataList().asByteStringList(), items);
+    return new ItemList(items);
   }
 
-  /**
-   * The piece with interned texts. A list reaches a daemon by upload, from voters and by gossip,
-   * and the heap has no room for a copy of each.
-   */
-  static PoolRecord interned(PoolRecord piece) {
-    return piece.getDataCount() == 0
-        ? piece
-        : piece.toBuilder()
-            .clearNames()
-            .clearData()
-            .addAllNames(piece.getNamesList().stream().map(String::intern).toList())
-            .addAllData(piece.getDataList().stream().map(String::intern).toList())
-            .build();
+  /** {@code data} has one text for each name, or none. Of equal names the first counts. */
+  private static void add(List<String> names, List<ByteString> data, Map<String, ByteString> into) {
+    for (int i = 0; i < names.size(); i++) {
+      into.putIfAbsent(names.get(i), data.isEmpty() ? ByteString.EMPTY : data.get(i));
+    }
   }
 
   /** Joins pieces. Empty if one of them is removed. */
@@ -69,9 +72,12 @@ final class ItemList {
     if (pieces.stream().anyMatch(PoolRecord::getRemoved)) {
       return Optional.empty();
     }
-    Map<String, String> items = new LinkedHashMap<>();
-    pieces.forEach(piece -> add(piece.getNamesList(), piece.getDataList(), items));
-    return Optional.of(new ItemList(items));
+    Map<String, ByteString> items = new LinkedHashMap<>();
+    pieces.forEach(
+        piece -> add(piece.getNamesList(), piece.getDataList().asByteStringList(), items));
+    ItemList list = new ItemList(items);
+    list.pieceIds = pieces.stream().map(PoolRecord::getName).toList();
+    return Optional.of(list);
   }
 
   List<String> names() {
@@ -84,7 +90,17 @@ final class ItemList {
 
   /** Empty if the item has none, or isn't in this list. */
   String data(String name) {
-    return data.getOrDefault(name, "");
+    return utf8(name).toStringUtf8();
+  }
+
+  ByteString utf8(String name) {
+    return data.getOrDefault(name, ByteString.EMPTY);
+  }
+
+  /** Whether the data of one of its pieces takes memory a second time here. */
+  @SuppressWarnings("ReferenceEquality")
+  boolean duplicates(PoolRecord piece) {
+    return piece.getDataCount() > 0 && utf8(piece.getNames(0)) != piece.getDataBytes(0);
   }
 
   boolean hasData() {
@@ -92,25 +108,60 @@ final class ItemList {
   }
 
   /** From names to data. */
-  Map<String, String> asMap() {
+  Map<String, ByteString> asMap() {
     return Collections.unmodifiableMap(data);
   }
 
   /** The edit that sets this list. */
   PoolEdit asEdit() {
-    return PoolEdit.newBuilder()
-        .addAllItems(names())
-        .addAllData(hasData() ? data.values() : List.of())
-        .build();
+    return editOf(names);
   }
 
+  private PoolEdit editOf(List<String> items) {
+    PoolEdit.Builder edit = PoolEdit.newBuilder().addAllItems(items);
+    if (!items.stream().map(this::utf8).allMatch(ByteString::isEmpty)) {
+      items.forEach(item -> edit.addDataBytes(utf8(item)));
+    }
+    return edit.build();
+  }
+
+  /** See {@link Lists#tag}. */
+  String tag() {
+    if (tag.isEmpty()) {
+      tag = Lists.tag(data);
+    }
+    return tag;
+  }
+
+  /**
+   * The leader tries each edit before it makes it. The second call gets the list of the first,
+   * because comparing and hashing a long one holds up the loop.
+   */
+  @SuppressWarnings("ReferenceEquality")
   ItemList edited(PoolEdit edit) {
-    ItemList given = of(edit.getItemsList(), edit.getDataList());
-    return new ItemList(Lists.edited(data, edit.getVerb(), given.data));
+    Trial last = trial;
+    if (last != null && last.edit == edit) {
+      trial = null;
+      return last.result;
+    }
+    trial = new Trial(edit, new ItemList(Lists.edited(data, edit.getVerb(), of(edit).data)));
+    return trial.result;
+  }
+
+  /** The answer to an edit that has made {@code next} of this list. */
+  PoolResult differenceTo(ItemList next) {
+    return Lists.difference(data, next.data, next.tag());
+  }
+
+  Map<String, PoolEdit> piecesById() {
+    Map<String, PoolEdit> byId = new LinkedHashMap<>();
+    Iterator<String> ids = pieceIds().iterator();
+    pieces().forEach(piece -> byId.put(ids.next(), piece));
+    return byId;
   }
 
   ItemList without(ItemList others) {
-    Map<String, String> items = new LinkedHashMap<>(data);
+    Map<String, ByteString> items = new LinkedHashMap<>(data);
     others.names.forEach(items::remove);
     return new ItemList(items);
   }
@@ -124,7 +175,7 @@ final class ItemList {
   }
 
   private int bytes(String name) {
-    return PoolLimits.bytes(name) + PoolLimits.bytes(data(name));
+    return PoolLimits.bytes(name) + utf8(name).size();
   }
 
   /** Each has only items and data. */
@@ -137,13 +188,7 @@ final class ItemList {
       if (i == names.size() - 1
           || size > MAX_PIECE_BYTES
           || Hashes.scattered(names.get(i)) % ITEMS_PER_PIECE == 0) {
-        List<String> part = names.subList(from, i + 1);
-        List<String> texts = part.stream().map(this::data).toList();
-        pieces.add(
-            PoolEdit.newBuilder()
-                .addAllItems(part)
-                .addAllData(texts.stream().allMatch(String::isEmpty) ? List.of() : texts)
-                .build());
+        pieces.add(editOf(names.subList(from, i + 1)));
         from = i + 1;
         size = 0;
       }

@@ -24,6 +24,9 @@ final class JoinedTable {
       return table;
     }
     PoolTable joined = main;
+    if (!parts.isEmpty()) {
+      dropListsOf(parts.get(2).differenceTo(pieces).entries().pools());
+    }
     Set<String> lacking = new HashSet<>();
     for (Pool placeholder : main.pools().stream().filter(Placeholders::isPlaceholder).toList()) {
       Pool entry = entries.pool(placeholder.name());
@@ -50,6 +53,21 @@ final class JoinedTable {
                     it.size() == entry.getCount()
                         && it.listed().names().size() == entry.getListed())
             .map(it -> new Pool(entry, it));
+  }
+
+  /**
+   * A new leader stores equal pieces again. A list that kept the data of the old ones would double
+   * its memory.
+   */
+  private void dropListsOf(List<Pool> newPieces) {
+    for (Pool piece : newPieces) {
+      for (Pool pool : table.pools()) {
+        if (pool.record().getPiecesList().contains(piece.name())
+            && pool.known().listed().duplicates(piece.record())) {
+          table = table.without(pool.name());
+        }
+      }
+    }
   }
 
   private static Pool removed(Pool placeholder, Pool entry) {

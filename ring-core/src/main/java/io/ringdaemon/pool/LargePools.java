@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Keeps the pools whose list doesn't fit into their entry, or has data. Such a pool has three
@@ -117,7 +116,7 @@ final class LargePools {
   CompletionStage<PoolResult> receive(
       PoolRequest request, Function<PoolRequest, CompletionStage<PoolResult>> writer) {
     if (request.hasPiece()) {
-      return pieces.store(List.of(request.getPiece()), false);
+      return pieces.upload(request.getPool(), request.getPiece());
     }
     Optional<ItemList> list = Pieces.join(request.getEdit().getPiecesList(), pieceTable.latest());
     if (list.isEmpty()) {
@@ -130,9 +129,10 @@ final class LargePools {
             .clearPieces()
             .clearItems()
             .clearData()
-            .addAllItems(list.get().names());
-    list.get().names().forEach(item -> edit.addData(list.get().data(item)));
-    return writer.apply(request.toBuilder().setEdit(edit).build());
+            .mergeFrom(list.get().asEdit());
+    return writer
+        .apply(request.toBuilder().setEdit(edit).build())
+        .whenComplete((result, failure) -> pieces.endUpload(request.getPool()));
   }
 
   /** The items that an answer names by position. Empty if this node lacks a piece. */
@@ -147,12 +147,10 @@ final class LargePools {
   /** Stores the pieces of {@code next}, except for those that {@code before} names. */
   CompletionStage<PoolResult> storePieces(Items next, Pool before) {
     Set<String> named = Set.copyOf(Pieces.of(before).toList());
-    return pieces.store(
-        Stream.of(next.listed(), next.unlisted())
-            .flatMap(list -> list.pieces().stream())
-            .filter(piece -> !named.contains(ItemList.idOf(piece)))
-            .toList(),
-        true);
+    Map<String, PoolEdit> further = next.listed().piecesById();
+    further.putAll(next.unlisted().piecesById());
+    further.keySet().removeAll(named);
+    return pieces.store(further, true);
   }
 
   boolean hasPieces(Pool pool) {

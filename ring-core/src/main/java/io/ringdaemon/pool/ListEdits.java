@@ -30,14 +30,13 @@ final class ListEdits {
   }
 
   static Items unlisting(ItemList listed, Items before) {
-    return new Items(listed, ItemList.of(before.all(), List.of()).without(listed));
+    return new Items(listed, ItemList.of(before.all()).without(listed));
   }
 
   /** Whether the request has no condition, or one that holds. */
   static boolean matches(PoolRequest request, boolean poolIsOpen, ItemList list) {
     List<String> tags = request.getIfMatchList();
-    return tags.isEmpty()
-        || (poolIsOpen && (tags.contains("*") || tags.contains(Lists.tag(list.asMap()))));
+    return tags.isEmpty() || (poolIsOpen && (tags.contains("*") || tags.contains(list.tag())));
   }
 
   static Optional<PoolResult> refusalOfRestart(PoolEdit restart, ItemList list) {

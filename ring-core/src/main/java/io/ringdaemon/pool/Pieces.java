@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,7 +31,13 @@ import java.util.stream.Stream;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a removal that fails is repeated
 final class Pieces {
-  /** An upload has this long to be named by an edit. */
+  /** An upload that has sent no piece for this long is taken to have ended. */
+  private static final long MAX_UPLOAD_PAUSE = 10_000;
+
+  /** Of the longest list, with what its pieces take besides names and data. */
+  private static final int MAX_UPLOAD_BYTES = PoolLimits.MAX_LIST_BYTES + (256 << 10);
+
+  /** An upload has at least this long to be named by an edit. */
   private static final long MIN_UNUSED = 60_000;
 
   /**
@@ -55,6 +62,14 @@ final class Pieces {
   /** Since when each piece has been neither named nor stored, in elapsed milliseconds. */
   private final Map<String, Long> unusedSince = new HashMap<>();
 
+  /** The uploads that are under way, by pool. */
+  private final Map<String, Arriving> uploads = new HashMap<>();
+
+  private static final class Arriving {
+    private final Set<String> pieces = new HashSet<>();
+    private long lastAt;
+  }
+
   /** {@code pools} has the entries that name the pieces. */
   Pieces(World world, StoredTable table, StoredTable pools) {
     this.world = world;
@@ -73,11 +88,49 @@ final class Pieces {
   }
 
   /**
+   * Stores a piece of an upload. Beside other uploads, one begins only if all of them will fit.
+   * Otherwise they would push out each other's pieces, and none would end.
+   */
+  CompletionStage<PoolResult> upload(String pool, PoolEdit piece) {
+    endSilentUploads();
+    if (!uploads.isEmpty()
+        && !uploads.containsKey(pool)
+        && namedBytes() + (uploads.size() + 1L) * MAX_UPLOAD_BYTES > PoolLimits.MAX_PIECES_BYTES) {
+      return CompletableFuture.completedFuture(
+          Decisions.of(
+              Decision.WAIT, "The leader is busy with the lists of other pools. Send it again."));
+    }
+    String id = ItemList.idOf(piece);
+    Arriving upload = uploads.computeIfAbsent(pool, any -> new Arriving());
+    upload.lastAt = millis();
+    if (upload.pieces.size() < PoolCodec.MAX_PIECES) {
+      upload.pieces.add(id);
+    }
+    return store(Map.of(id, piece), false);
+  }
+
+  void endUpload(String pool) {
+    uploads.remove(pool);
+  }
+
+  private void endSilentUploads() {
+    uploads.values().removeIf(upload -> millis() - upload.lastAt > MAX_UPLOAD_PAUSE);
+  }
+
+  private boolean isOfUpload(Pool piece) {
+    return uploads.values().stream().anyMatch(upload -> upload.pieces.contains(piece.name()));
+  }
+
+  private long namedBytes() {
+    return bytes(table.latest()) - unused(table.latest()).stream().mapToLong(Pieces::bytes).sum();
+  }
+
+  /**
    * Completes when most voters have these pieces.
    *
    * @param accepted whether they are those of an edit that {@link Room} allows, or of an upload
    */
-  CompletionStage<PoolResult> store(List<PoolEdit> pieces, boolean accepted) {
+  CompletionStage<PoolResult> store(Map<String, PoolEdit> pieces, boolean accepted) {
     return table
         .shared()
         .apply(state -> storing(pieces, accepted, state))
@@ -92,29 +145,28 @@ final class Pieces {
   }
 
   private SharedTable.Outcome<PoolTable, PoolResult> storing(
-      List<PoolEdit> pieces, boolean accepted, SharedTable.State<PoolTable> state) {
+      Map<String, PoolEdit> pieces, boolean accepted, SharedTable.State<PoolTable> state) {
     List<Pool> entries = new ArrayList<>();
     long bytes = bytes(state.table());
-    Set<String> wanted = new HashSet<>();
-    for (PoolEdit piece : pieces) {
-      Pool stored = state.table().pool(ItemList.idOf(piece));
-      wanted.add(stored.name());
+    for (Map.Entry<String, PoolEdit> byId : pieces.entrySet()) {
+      PoolEdit piece = byId.getValue();
+      Pool stored = state.table().pool(byId.getKey());
       unusedSince.put(stored.name(), millis());
       // A piece of an earlier leader may exist on too few voters.
       if (stored.isRemoved() || stored.record().getTerm() < state.votedEpoch()) {
         PoolRecord.Builder entry =
             stored
                 .next(state.votedEpoch(), world.now().toEpochMilli(), world.now().getEpochSecond())
-                .addAllNames(piece.getItemsList())
-                .addAllData(piece.getDataList());
+                .addAllNames(piece.getItemsList());
+        piece.getDataList().asByteStringList().forEach(entry::addDataBytes);
         piece.getItemsList().forEach(item -> entry.addHolders(0).addEpochs(0));
-        entries.add(new Pool(ItemList.interned(entry.build())));
+        entries.add(new Pool(entry.build()));
         bytes += stored.isRemoved() ? piece.getSerializedSize() + OVERHEAD : 0;
       }
     }
     if (bytes > PoolLimits.MAX_PIECES_BYTES && !entries.isEmpty()) {
       for (Pool piece : expendable(state.table())) {
-        if (bytes > PoolLimits.MAX_PIECES_BYTES && !wanted.contains(piece.name())) {
+        if (bytes > PoolLimits.MAX_PIECES_BYTES && !pieces.containsKey(piece.name())) {
           PoolRecord.Builder next = piece.next(state.votedEpoch(), 0, world.now().getEpochSecond());
           entries.add(new Pool(next.setRemoved(true).build()));
           bytes -= bytes(piece);
@@ -136,7 +188,9 @@ final class Pieces {
       return List.of();
     }
     return unused(pieces).stream()
-        .sorted(Comparator.comparingLong(it -> unusedSince.getOrDefault(it.name(), Long.MIN_VALUE)))
+        .sorted(
+            Comparator.comparing(this::isOfUpload)
+                .thenComparingLong(it -> unusedSince.getOrDefault(it.name(), Long.MIN_VALUE)))
         .toList();
   }
 
@@ -165,7 +219,8 @@ final class Pieces {
    */
   void sweep(boolean complete) {
     long now = millis();
-    List<Pool> unused = unused(table.latest());
+    endSilentUploads();
+    List<Pool> unused = unused(table.latest()).stream().filter(it -> !isOfUpload(it)).toList();
     unusedSince.keySet().retainAll(unused.stream().map(Pool::name).collect(Collectors.toSet()));
     boolean crowded = bytes(table.latest()) > PoolLimits.MAX_LISTS_BYTES / 3;
     for (Pool piece : unused) {

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -115,8 +116,8 @@ public final class Pool {
     List<String> all =
         Stream.concat(numbers(record.getCount()).stream(), record.getNamesList().stream()).toList();
     return new Items(
-        ItemList.of(all.subList(0, record.getListed()), List.of()),
-        ItemList.of(all.subList(record.getListed(), all.size()), List.of()));
+        ItemList.of(all.subList(0, record.getListed())),
+        ItemList.of(all.subList(record.getListed(), all.size())));
   }
 
   /** Of the record. It is kept, because gossip asks for those of all entries in each exchange. */
@@ -134,6 +135,15 @@ public final class Pool {
       state = known;
     }
     return known;
+  }
+
+  public boolean lists(String item) {
+    return known().listed().contains(item);
+  }
+
+  /** The ETag of the list, without quotes. Only for operators. */
+  public String tag() {
+    return known().listed().tag();
   }
 
   /** The items "0" to {@code count - 1}. */
@@ -382,12 +392,21 @@ public final class Pool {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof Pool pool && record.equals(pool.record);
+    return other instanceof Pool pool && hasRecord(pool.record);
+  }
+
+  /** Pieces are compared as bytes, because protobuf would turn their data into strings for good. */
+  @SuppressWarnings("ReferenceEquality")
+  private boolean hasRecord(PoolRecord other) {
+    return record == other
+        || (record.getDataCount() == 0
+            ? record.equals(other)
+            : record.toByteString().equals(other.toByteString()));
   }
 
   @Override
   public int hashCode() {
-    return record.hashCode();
+    return Objects.hash(name(), version());
   }
 
   @Override

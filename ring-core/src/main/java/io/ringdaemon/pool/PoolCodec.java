@@ -1,5 +1,6 @@
 package io.ringdaemon.pool;
 
+import com.google.protobuf.ByteString;
 import io.ringdaemon.command.Command;
 import io.ringdaemon.command.CommandCodec;
 import io.ringdaemon.kv.Codec;
@@ -109,9 +110,9 @@ public final class PoolCodec implements Codec<PoolTable> {
             && record.getHoldersList().stream()
                 .allMatch(it -> it >= 0 && it <= record.getWorkersCount())
             && hasValidHistories(record)
-            && isValid(record.getNamesList(), record.getDataList())
+            && isValid(record.getNamesList(), record.getDataList().asByteStringList())
             && record.getWorkersList().stream().allMatch(PoolCodec::isValid));
-    Pool pool = new Pool(ItemList.interned(record));
+    Pool pool = new Pool(record);
     check(
         (record.getNamesCount() == 0
                 || Stream.concat(
@@ -139,10 +140,14 @@ public final class PoolCodec implements Codec<PoolTable> {
         && record.getFailedOnList().stream().allMatch(it -> it <= record.getWorkersCount());
   }
 
-  static boolean isValid(List<String> items, List<String> data) {
+  static boolean isValid(List<String> items, List<ByteString> data) {
     return items.stream().allMatch(PoolLimits::isItem)
         && (data.isEmpty() || data.size() == items.size())
-        && data.stream().allMatch(PoolLimits::isData);
+        && data.stream()
+            .allMatch(
+                it ->
+                    it.size() <= PoolLimits.MAX_DATA_BYTES
+                        && PoolLimits.fitsEnvironment(it.toStringUtf8()));
   }
 
   private static boolean isValid(PoolWorker worker) {
@@ -163,9 +168,13 @@ public final class PoolCodec implements Codec<PoolTable> {
           case EDIT ->
               request.getEdit().getVerb() != PoolEdit.Verb.UNRECOGNIZED
                   && request.getEdit().getPiecesCount() <= MAX_PIECES
-                  && isValid(request.getEdit().getItemsList(), request.getEdit().getDataList());
+                  && isValid(
+                      request.getEdit().getItemsList(),
+                      request.getEdit().getDataList().asByteStringList());
           case PIECE ->
-              isValid(request.getPiece().getItemsList(), request.getPiece().getDataList());
+              isValid(
+                  request.getPiece().getItemsList(),
+                  request.getPiece().getDataList().asByteStringList());
           case REMOVE, RESIGN, OUTDATED -> true;
           case KIND_NOT_SET -> false;
         };

@@ -2,7 +2,6 @@ package io.ringdaemon.pool;
 
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.pool.internal.Cause;
-import io.ringdaemon.pool.internal.Lists;
 import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.EditStamp;
 import io.ringdaemon.proto.PoolEdit;
@@ -65,6 +64,7 @@ final class PoolDraft {
   private boolean edited;
   private PoolOtherList otherList;
   private List<EditStamp> stamps;
+  private Receipts receipts;
   private Optional<NodeLife> stamper = Optional.empty();
   private long lastEpoch;
 
@@ -86,6 +86,7 @@ final class PoolDraft {
     this.lastCrashed = before.isDown();
     this.otherList = before.otherList();
     this.stamps = before.record().getEditsList();
+    this.receipts = new Receipts(before.record().getReceiptsList());
     this.lastEpoch = before.lastEpoch();
   }
 
@@ -100,6 +101,10 @@ final class PoolDraft {
 
   /** A renewal that is DONE must be answered with {@link Answers}. */
   PoolResult apply(PoolRequest request) {
+    Optional<PoolResult> earlier = receipts.answerTo(request, items.listed());
+    if (earlier.isPresent()) {
+      return earlier.get();
+    }
     if (!ListEdits.matches(request, exists && !closing, items.listed())) {
       return ListEdits.STALE;
     }
@@ -109,6 +114,7 @@ final class PoolDraft {
     }
     boolean creates = request.hasEdit() && (!exists || closing);
     PoolResult result = execute(request);
+    receipts = receipts.after(request, result);
     timeline.onListChanged(result, request.getActor());
     if (stamper.isPresent()
         && result.getDecision() == Decision.DONE
@@ -324,7 +330,7 @@ final class PoolDraft {
       return refusal.get();
     }
     Predicate<String> differs =
-        item -> !list.contains(item) || !list.data(item).equals(old.data(item));
+        item -> !list.contains(item) || !list.utf8(item).equals(old.utf8(item));
     for (String item : grants.keySet().stream().filter(differs).toList()) {
       recall(item, list.contains(item) ? Cause.DATA_CHANGED : Cause.REMOVED);
     }
@@ -333,14 +339,14 @@ final class PoolDraft {
     edited |= !list.names().equals(old.names());
     exists = true;
     closing = false;
-    return Lists.difference(old.asMap(), list.asMap());
+    return old.differenceTo(list);
   }
 
   /** Stops the work on these items, or ends their pause, so that they are assigned anew. */
   private PoolResult restart(PoolEdit edit) {
     edit.getItemsList().forEach(item -> recall(item, Cause.RESTARTED));
     setbacks.forget(Set.copyOf(edit.getItemsList())::contains);
-    return Lists.difference(items.listed().asMap(), items.listed().asMap());
+    return items.listed().differenceTo(items.listed());
   }
 
   private Optional<PoolResult> refusal(Items next, boolean force) {
@@ -527,6 +533,7 @@ final class PoolDraft {
         head.addFailures(failure);
       }
     }
+    head.addAllReceipts(receipts.latest());
     head.setDown(lastCrashed && policy.isDownAfterCrash(workers.values()));
     if (otherList.getFirstItemsCount() > 0) {
       head.setOtherList(otherList);

@@ -96,8 +96,11 @@ public final class PoolLimits {
   }
 
   public static boolean isData(String text) {
-    return bytes(text) <= MAX_DATA_BYTES
-        && text.indexOf(0) < 0; // no environment can hold that character
+    return bytes(text) <= MAX_DATA_BYTES && fitsEnvironment(text);
+  }
+
+  static boolean fitsEnvironment(String text) {
+    return text.indexOf(0) < 0;
   }
 
   /** Why a list with so many items and bytes of names and data is too long; empty if it isn't. */

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -99,6 +100,7 @@ public final class PoolMember {
   private final OlderDaemons older;
   private final Set<Renewal> held = new LinkedHashSet<>();
   private final Optional<LocalLeads> leads;
+  private final Map<String, Upload> uploads = new ConcurrentHashMap<>(); // the latest of each pool
   private final HighestEpochs epochs = new HighestEpochs();
   private final UndoneEdits<Pool> undone;
   private final List<Consumer<List<String>>> listeners = new ArrayList<>();
@@ -380,12 +382,28 @@ public final class PoolMember {
     long patience = patience(request);
     Function<PoolRequest, CompletionStage<PoolResult>> send =
         step -> attempt(step, millis() + patience, answer);
-    (Uploads.isNeeded(request) ? new Uploads(send).upload(request) : send.apply(request))
+    (Upload.isNeeded(request) ? upload(request, send) : send.apply(request))
         .thenAccept(result -> answerWhenShown(result, millis() + PATIENCE, answer));
   }
 
+  private CompletionStage<PoolResult> upload(
+      PoolRequest request, Function<PoolRequest, CompletionStage<PoolResult>> send) {
+    String pool = request.getPool();
+    Upload upload = new Upload(world, request, send);
+    uploads.put(pool, upload);
+    return upload.start().whenComplete((result, failure) -> uploads.remove(pool, upload));
+  }
+
+  /**
+   * How much of the long list that this node is sending to the leader is stored, from 0 to 1; empty
+   * if it sends none for this pool. Any thread.
+   */
+  public Optional<Double> uploadProgress(String pool) {
+    return Optional.ofNullable(uploads.get(pool)).map(Upload::progress);
+  }
+
   private static long patience(PoolRequest request) {
-    if (Uploads.isNeeded(request)) {
+    if (Upload.isNeeded(request)) {
       return UPLOAD_PATIENCE;
     }
     return request.hasEdit() || request.hasRemove() ? EDIT_PATIENCE : PATIENCE;

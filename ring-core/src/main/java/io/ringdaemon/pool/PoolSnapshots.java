@@ -170,7 +170,7 @@ record PoolSnapshots(World world, PoolKind kind, PoolKeeper keeper)
         ProtobufLimit.parse(entry.getContent().toByteArray(), PoolEdit.getDefaultInstance());
     if (kind != PoolKind.POOL
         || !PoolLimits.isPoolName(entry.getName())
-        || !PoolCodec.isValid(saved.getItemsList(), saved.getDataList())) {
+        || !PoolCodec.isValid(saved.getItemsList(), saved.getDataList().asByteStringList())) {
       throw new MalformedValueException("a list with an invalid name or item");
     }
     return PoolRequest.newBuilder()

@@ -438,7 +438,7 @@ final class PoolStore {
     if (large.isEmpty() && Placeholders.isPlaceholder(pool)) {
       return Optional.of(noLargePools(pool.name()));
     }
-    return !pool.isLarge() && (request.getEdit().getDataCount() > 0 || Uploads.isNeeded(request))
+    return !pool.isLarge() && (request.getEdit().getDataCount() > 0 || Upload.isNeeded(request))
         ? older.refusalOfLargePool().or(() -> ListEdits.refusal(request, older))
         : ListEdits.refusal(request, older);
   }

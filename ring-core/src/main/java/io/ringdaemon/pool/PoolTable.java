@@ -14,6 +14,9 @@ public final class PoolTable extends EntryMap<PoolEntry, PoolTable> {
   public static final PoolTable EMPTY =
       new PoolTable(new String[0], SharedList.of(List.of()), null);
 
+  /** Null until it is needed. It is kept, because a table of pieces has thousands of tombstones. */
+  private volatile @Nullable List<Pool> pools;
+
   private PoolTable(String[] ids, SharedList<PoolEntry> entries, @Nullable String version) {
     super(ids, entries, version);
   }
@@ -30,7 +33,12 @@ public final class PoolTable extends EntryMap<PoolEntry, PoolTable> {
 
   /** Sorted by name. */
   public List<Pool> pools() {
-    return entries().stream().map(PoolEntry::pool).filter(pool -> !pool.isRemoved()).toList();
+    List<Pool> known = pools;
+    if (known == null) {
+      known = entries().stream().map(PoolEntry::pool).filter(pool -> !pool.isRemoved()).toList();
+      pools = known;
+    }
+    return known;
   }
 
   /** A pool that never existed looks like a removed one with version 0. */

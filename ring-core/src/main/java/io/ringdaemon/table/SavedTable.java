@@ -56,6 +56,10 @@ public final class SavedTable<V extends EntryMap<?, V>> {
     } else {
       restore(confirmed);
     }
+    boolean mayBeKept = hasVoters && confirmed.complete(); // by onFounded
+    if (!mayBeKept) {
+      confirmed = new Copy<>(key.codec().empty(), confirmed.complete());
+    }
     this.watch = store.watch(key, table -> save());
   }
 

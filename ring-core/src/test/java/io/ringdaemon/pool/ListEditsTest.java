@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.pool.internal.Lists;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolEdit.Verb;
+import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolRenewal;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
@@ -151,7 +152,8 @@ class ListEditsTest {
     assertThat(pool.items()).containsExactly("door", "yard");
     assertThat(apply(edit(Verb.ADD, "gate").addIfMatch("*")).getDecision())
         .isEqualTo(Decision.DONE);
-    assertThat(Lists.tag(Map.of("door", "x"))).isNotIn(tag, Lists.tag(Map.of("doorx", "")));
+    assertThat(Lists.tag(Lists.of(Map.of("door", "x"))))
+        .isNotIn(tag, Lists.tag(Lists.of(Map.of("doorx", ""))));
   }
 
   @Test
@@ -163,5 +165,43 @@ class ListEditsTest {
       assertThat(ListEdits.unwrapped(sent)).isEqualTo(request.build());
     }
     assertThat(ListEdits.wrapped(edit(Verb.SET, "door").build()).hasEdit()).isTrue();
+  }
+
+  @Test
+  void aRepeatedEditGetsItsFirstAnswerAndUndoesNoLaterOne() {
+    apply(edit(Verb.SET, "door"));
+    PoolRequest.Builder repeated =
+        edit(Verb.SET, "yard", "gate").setEditId(7).addIfMatch(pool.tag());
+    apply(repeated);
+
+    PoolResult again = apply(repeated);
+    assertThat(List.of(again.getAdded(), again.getRemoved())).containsExactly(2, 1);
+    assertThat(again.getChange().getTag()).isEqualTo(pool.tag());
+
+    apply(edit(Verb.ADD, "roof"));
+    assertThat(apply(repeated).getChange().getTag()).isEmpty();
+    assertThat(pool.items()).containsExactly("yard", "gate", "roof");
+  }
+
+  @Test
+  void aListSharesTheBytesOfItsPiecesAlsoAfterTheyWereComparedAndSent() {
+    PoolRecord.Builder record =
+        PoolRecord.newBuilder()
+            .setName("piece")
+            .setIndex(1)
+            .setTimestamp(1)
+            .addNames("door")
+            .addData("5 €")
+            .addHolders(0)
+            .addEpochs(0);
+    PoolTable table = PoolTable.of(List.of(new Pool(record.build())));
+    ItemList list = Pieces.join(List.of("piece"), table).orElseThrow();
+
+    PoolTable copy = PoolCodec.INSTANCE.decode(PoolCodec.INSTANCE.encode(table));
+    assertThat(table).isEqualTo(copy).hasSameHashCodeAs(copy);
+
+    assertThat(list.data("door")).isEqualTo("5 €");
+    assertThat(list.duplicates(table.merge(copy).value().pool("piece").record())).isFalse();
+    assertThat(list.duplicates(copy.pool("piece").record())).isTrue();
   }
 }

@@ -18,6 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -66,9 +69,20 @@ class PiecesTest {
   }
 
   private Decision store(List<PoolEdit> more, boolean accepted) {
+    return decide(
+        () ->
+            pieces.store(
+                more.stream().collect(Collectors.toMap(ItemList::idOf, it -> it)), accepted));
+  }
+
+  private Decision upload(String pool, PoolEdit piece) {
+    return decide(() -> pieces.upload(pool, piece));
+  }
+
+  private Decision decide(Supplier<CompletionStage<PoolResult>> request) {
     time.runFor(Duration.ofSeconds(1));
     List<CompletableFuture<PoolResult>> answer = new ArrayList<>();
-    loop.enter(() -> answer.add(pieces.store(more, accepted).toCompletableFuture()));
+    loop.enter(() -> answer.add(request.get().toCompletableFuture()));
     time.runUntil(Duration.ofSeconds(1), answer.get(0)::isDone);
     return answer.get(0).join().getDecision();
   }
@@ -98,5 +112,22 @@ class PiecesTest {
     assertThat(store(mebibytes("upload", 1), false)).isEqualTo(Decision.WAIT);
     assertThat(store(mebibytes("removed", 1), true)).isEqualTo(Decision.DONE);
     assertThat(unknown).allMatch(this::isStored);
+  }
+
+  @Test
+  @Tag("slow")
+  void aSlowUploadKeepsItsPiecesAndASecondOneWaitsForItsEnd() {
+    PoolEdit first = mebibytes("first", 1).get(0);
+    upload("slow", first);
+    for (int i = 0; i < 50; i++) {
+      PoolEdit next = PoolEdit.newBuilder().addItems("item" + i).build();
+      assertThat(upload("slow", next)).isEqualTo(Decision.DONE);
+      assertThat(upload("second", next)).isEqualTo(Decision.WAIT);
+      loop.enter(() -> pieces.sweep(true));
+    }
+    assertThat(isStored(first)).isTrue();
+
+    time.runFor(Duration.ofSeconds(10));
+    assertThat(upload("second", first)).isEqualTo(Decision.DONE);
   }
 }

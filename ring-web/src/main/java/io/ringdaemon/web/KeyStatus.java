@@ -1,13 +1,13 @@
 package io.ringdaemon.web;
 
 import java.time.Instant;
-import java.util.function.Supplier;
+import java.util.List;
 
 /**
  * A key of the gossip store. {@code version} counts its changes on this node.
  *
  * @param deleted whether the key was deleted and not written again
- * @param text its value, tombstones included
+ * @param text its value with its tombstones, in parts that are made when they are read
  */
 public record KeyStatus(
     String key,
@@ -18,4 +18,4 @@ public record KeyStatus(
     int tombstones,
     Instant updated,
     boolean deleted,
-    Supplier<String> text) {}
+    List<String> text) {}

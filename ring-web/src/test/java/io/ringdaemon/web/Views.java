@@ -208,7 +208,7 @@ public final class Views {
   }
 
   public static KeyStatus key(String name) {
-    return new KeyStatus(name, "ringDesc", 12, 900, 3, 1, NOW, false, () -> "a ACTIVE\n");
+    return new KeyStatus(name, "ringDesc", 12, 900, 3, 1, NOW, false, List.of("a ACTIVE\n"));
   }
 
   /** A message from {@code peer} that changed {@code key}. */

@@ -1,5 +1,6 @@
 package io.ringdaemon.pool.internal;
 
+import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,6 +37,19 @@ final class JsonData {
 
   private JsonData(String text) {
     this.text = text;
+  }
+
+  /** Whether these are different texts with the same meaning. */
+  static boolean isRespelled(ByteString one, ByteString other) {
+    return !one.equals(other)
+        && mayBeJson(one)
+        && mayBeJson(other)
+        && same(one.toStringUtf8(), other.toStringUtf8());
+  }
+
+  /** Spares plain texts an exception each, which would hold up the leader's loop in a long list. */
+  private static boolean mayBeJson(ByteString text) {
+    return !text.isEmpty() && "{[ \t\r\n".indexOf(text.byteAt(0)) >= 0;
   }
 
   static boolean same(String one, String other) {

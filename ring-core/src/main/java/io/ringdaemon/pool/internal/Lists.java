@@ -1,5 +1,6 @@
 package io.ringdaemon.pool.internal;
 
+import com.google.protobuf.ByteString;
 import io.ringdaemon.proto.PoolChange;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolResult;
@@ -17,7 +18,7 @@ import java.util.function.Predicate;
 
 /**
  * What an edit makes of a pool's list, and what it changes. The leader and a dry run use the same
- * rules. A list is a map from names to data, in its order. Pure.
+ * rules. A list is a map from names to data in UTF-8, in its order. Pure.
  */
 public final class Lists {
   public static final String STALE =
@@ -30,18 +31,24 @@ public final class Lists {
 
   private Lists() {}
 
+  public static Map<String, ByteString> of(Map<String, String> texts) {
+    Map<String, ByteString> list = new LinkedHashMap<>();
+    texts.forEach((name, data) -> list.put(name, ByteString.copyFromUtf8(data)));
+    return list;
+  }
+
   /** An item whose data means the same as before keeps its text, so that it doesn't restart. */
-  public static Map<String, String> edited(
-      Map<String, String> before, PoolEdit.Verb verb, Map<String, String> given) {
+  public static Map<String, ByteString> edited(
+      Map<String, ByteString> before, PoolEdit.Verb verb, Map<String, ByteString> given) {
     boolean replaces = verb == PoolEdit.Verb.SET || verb == PoolEdit.Verb.CREATE;
-    Map<String, String> after = new LinkedHashMap<>(replaces ? Map.of() : before);
+    Map<String, ByteString> after = new LinkedHashMap<>(replaces ? Map.of() : before);
     if (verb == PoolEdit.Verb.REMOVE) {
       given.keySet().forEach(after::remove);
     } else if (replaces || verb == PoolEdit.Verb.ADD) {
       given.forEach(
           (name, data) -> {
-            String stored = before.getOrDefault(name, data);
-            boolean keeps = (!replaces && data.isEmpty()) || JsonData.same(stored, data);
+            ByteString stored = before.getOrDefault(name, data);
+            boolean keeps = (!replaces && data.isEmpty()) || JsonData.isRespelled(stored, data);
             after.put(name, keeps ? stored : data);
           });
     }
@@ -49,7 +56,7 @@ public final class Lists {
   }
 
   public static Optional<String> refusalOfRestart(
-      Map<String, String> list, Collection<String> items) {
+      Map<String, ByteString> list, Collection<String> items) {
     return items.stream()
         .filter(item -> !list.containsKey(item))
         .findFirst()
@@ -59,14 +66,19 @@ public final class Lists {
                 ::formatted);
   }
 
-  /** The answer to an edit that has made {@code after} of {@code before}. */
-  public static PoolResult difference(Map<String, String> before, Map<String, String> after) {
+  /** The answer to an edit that has made {@code after}, which has this tag, of {@code before}. */
+  public static PoolResult difference(
+      Map<String, ByteString> before, Map<String, ByteString> after, String tag) {
     List<String> added = names(after, name -> !before.containsKey(name));
     List<String> removed = names(before, name -> !after.containsKey(name));
     List<String> changed =
         names(after, name -> before.containsKey(name) && !before.get(name).equals(after.get(name)));
     List<String> bare =
-        names(after, name -> "".equals(after.get(name)) && !"".equals(before.get(name)));
+        names(
+            after,
+            name ->
+                ByteString.EMPTY.equals(after.get(name))
+                    && !ByteString.EMPTY.equals(before.get(name)));
     boolean hadData = before.values().stream().anyMatch(data -> !data.isEmpty());
     return PoolResult.newBuilder()
         .setDecision(PoolResult.Decision.DONE)
@@ -79,11 +91,11 @@ public final class Lists {
                 .addAllFirstAdded(first(added))
                 .addAllFirstRemoved(first(removed))
                 .addAllFirstChanged(first(changed))
-                .setTag(tag(after)))
+                .setTag(tag))
         .build();
   }
 
-  private static List<String> names(Map<String, String> list, Predicate<String> which) {
+  private static List<String> names(Map<String, ByteString> list, Predicate<String> which) {
     return list.keySet().stream().filter(which).toList();
   }
 
@@ -95,12 +107,15 @@ public final class Lists {
    * The list's ETag, without quotes. It depends on names and data alone, so it also notices the
    * edits of older leaders. It is for operators only, because it can confirm a guessed password.
    */
-  public static String tag(Map<String, String> list) {
+  public static String tag(Map<String, ByteString> list) {
     MessageDigest digest = sha256();
     // Neither names nor data contain NUL.
     list.forEach(
-        (name, data) ->
-            digest.update((name + '\0' + data + '\0').getBytes(StandardCharsets.UTF_8)));
+        (name, data) -> {
+          digest.update((name + '\0').getBytes(StandardCharsets.UTF_8));
+          digest.update(data.toByteArray());
+          digest.update((byte) 0);
+        });
     return HexFormat.of().formatHex(digest.digest(), 0, TAG_BYTES);
   }
 

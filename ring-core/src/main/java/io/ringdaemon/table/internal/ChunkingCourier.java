@@ -55,7 +55,7 @@ public final class ChunkingCourier implements Courier {
     this.courier = courier;
   }
 
-  /** Whether a large message is on its way to this node, so that another one would be dropped. */
+  @Override
   public boolean isBusy(NodeLife to, String topic) {
     return sending.containsKey(new Route(to, topic));
   }

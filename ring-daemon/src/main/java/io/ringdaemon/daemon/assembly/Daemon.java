@@ -25,6 +25,7 @@ import io.ringdaemon.election.Majority;
 import io.ringdaemon.election.WorkLease;
 import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.Peer;
+import io.ringdaemon.gossip.mesh.peers.PeerMesh;
 import io.ringdaemon.gossip.mesh.security.WatchedFiles;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.node.Courier;
@@ -87,6 +88,7 @@ public final class Daemon implements Service {
   private volatile Map<String, PartitionRuntime> partitionRings;
   private final ApplicationRings applications; // a ring of daemons hides one of the same name
   private final List<Feature> features;
+  private final SharedSummaries summaries = new SharedSummaries(this::summaries);
   private final HttpCredentials credentials;
   private final NettyLoop loop;
   private final Parts parts;
@@ -361,7 +363,7 @@ public final class Daemon implements Service {
             .toList(),
         partitionRings.values().stream().map(PartitionRuntime::status).toList(),
         members(),
-        new Snapshot.Summaries(this::summaries));
+        new Snapshot.Summaries(summaries));
   }
 
   private List<Feature.Summary> summaries() {
@@ -478,11 +480,12 @@ public final class Daemon implements Service {
         .flatMap(
             mesh ->
                 Stream.concat(
-                    Stream.of(member(mesh.self(), true, node.world().now(), BUILD)),
+                    Stream.of(member(mesh, mesh.self(), true, node.world().now(), BUILD)),
                     mesh.peers().stream()
                         .map(
                             peer ->
-                                member(peer, false, peer.lastContact(), buildOf(peer, levels)))))
+                                member(
+                                    mesh, peer, false, peer.lastContact(), buildOf(peer, levels)))))
         .toList();
   }
 
@@ -506,7 +509,8 @@ public final class Daemon implements Service {
     return build.withProtocolLevel(Optional.ofNullable(levels.get(peer.id())));
   }
 
-  private static MemberStatus member(Peer peer, boolean self, Instant lastContact, Build build) {
+  private static MemberStatus member(
+      PeerMesh mesh, Peer peer, boolean self, Instant lastContact, Build build) {
     return new MemberStatus(
         peer.id().name(),
         Instant.ofEpochMilli(peer.id().life()),
@@ -517,7 +521,8 @@ public final class Daemon implements Service {
         lastContact,
         peer.httpAddress(),
         build,
-        self);
+        self,
+        mesh.roundTrip(peer));
   }
 
   @Override

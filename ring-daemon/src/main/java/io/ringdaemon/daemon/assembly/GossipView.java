@@ -6,6 +6,8 @@ import io.ringdaemon.gossip.replica.Update;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.gossip.store.MessageHistory.Entry;
 import io.ringdaemon.gossip.store.Percentiles;
+import io.ringdaemon.internal.ComputedList;
+import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.KeyStatus;
@@ -21,6 +23,9 @@ import java.util.concurrent.CompletionStage;
 final class GossipView {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
 
+  /** A larger value is never encoded or printed as a whole. */
+  private static final int PART_BYTES = 32 << 10;
+
   private GossipView() {}
 
   static List<KeyStatus> keys(GossipKvStore store) {
@@ -29,16 +34,20 @@ final class GossipView {
 
   private static <V extends Mergeable<V>> KeyStatus key(Replica.KeyValue<V> keyValue) {
     int entries = keyValue.value().content().size();
+    Codec<V> codec = keyValue.key().codec();
+    List<Mergeable.Piece<V>> parts = keyValue.value().pieces(PART_BYTES);
     return new KeyStatus(
         keyValue.key().name(),
-        keyValue.key().codec().id(),
+        codec.id(),
         keyValue.version(),
-        keyValue.key().codec().encode(keyValue.value()).length,
+        parts.size() > 1
+            ? parts.stream().mapToInt(Mergeable.Piece::bytes).sum()
+            : codec.encode(keyValue.value()).length,
         entries,
         keyValue.value().tombstones(),
         keyValue.updated(),
         keyValue.value().isDeleted() && keyValue.generation() > 0,
-        () -> keyValue.key().codec().text(keyValue.value()));
+        new ComputedList<>(parts.size(), i -> codec.text(parts.get(i).value())));
   }
 
   static GossipStatus status(GossipKvStore store) {

@@ -24,7 +24,15 @@ public final class MembersCommand extends ListCommand {
   protected Shown look(DaemonClient daemon) {
     JsonNode body = daemon.get("/api/v1/members").orFail().body();
     var table =
-        new Table("NAME", "STATUS", "ZONE", "ADDRESS", "LAST CONTACT", "LEVEL", "COMMITTED");
+        new Table(
+            "NAME",
+            "STATUS",
+            "ZONE",
+            "ADDRESS",
+            "LAST CONTACT",
+            "LEVEL",
+            "COMMITTED",
+            "ROUND TRIP");
     for (JsonNode member : body.path("members")) {
       table.row(
           Table.field(member, "name"),
@@ -33,7 +41,10 @@ public final class MembersCommand extends ListCommand {
           Table.field(member, "address"),
           Ages.NOW.of(Table.field(member, "lastContactAt")),
           Table.field(member, "protocolLevel"),
-          Table.field(member, "committedAt").replaceFirst("T.*", ""));
+          Table.field(member, "committedAt").replaceFirst("T.*", ""),
+          member.hasNonNull("roundTripMillis")
+              ? member.path("roundTripMillis").asDouble() + "ms"
+              : "");
     }
     return new Shown(body, table);
   }

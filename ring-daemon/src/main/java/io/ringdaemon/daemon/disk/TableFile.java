@@ -59,6 +59,7 @@ public final class TableFile<V extends EntryMap<?, V>> implements TableDisk<V>, 
     this.reserve = awaited ? Optional.of(new Reserve(dir, name)) : Optional.empty();
   }
 
+  /** Empty once the table is in use, so that entries which it replaces take no memory. */
   @Override
   public Optional<Copy<V>> atStart() {
     return atStart;
@@ -74,14 +75,14 @@ public final class TableFile<V extends EntryMap<?, V>> implements TableDisk<V>, 
 
   @Override
   public void save(Copy<V> copy) {
-    Content<V> content = new Content<>(copy, head);
+    Content<V> content = contentOf(copy);
     file.save(() -> content);
   }
 
   /** The leader asks again after a failure, and then the reserve's space is free. */
   @Override
   public CompletionStage<Void> flush(Copy<V> copy) {
-    Content<V> content = new Content<>(copy, head);
+    Content<V> content = contentOf(copy);
     return file.flush(() -> content)
         .whenComplete(
             (done, failure) -> {
@@ -89,6 +90,15 @@ public final class TableFile<V extends EntryMap<?, V>> implements TableDisk<V>, 
                 reserve.ifPresent(Reserve::release);
               }
             });
+  }
+
+  private Content<V> contentOf(Copy<V> copy) {
+    if (atStart.isPresent()) {
+      // The parts of a table are made in one task of the loop, and the others may have yet to read
+      // it.
+      world.loop().execute(() -> atStart = Optional.empty());
+    }
+    return new Content<>(copy, head);
   }
 
   /** For a table that is replaced as a whole, so that an old copy can't bring anything back. */

@@ -44,13 +44,10 @@ final class ElectionReports {
   private ElectionReports() {}
 
   static Response list(List<ApplicationElection> elections, String strength, Request request) {
-    return Json.response(
-        200,
-        new ListJson(
-            elections.stream()
-                .filter(it -> request.mayUse(it.name()))
-                .map(it -> json(it, strength, request))
-                .toList()));
+    return Json.withList(
+        new ListJson(List.of()),
+        elections.stream().filter(it -> request.mayUse(it.name())).toList(),
+        it -> json(it, strength, request));
   }
 
   static Response one(ApplicationElection election, String strength, Request request) {

@@ -16,6 +16,7 @@ import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.web.api.Json;
+import io.ringdaemon.web.http.HeapBudget;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.http.Request;
@@ -99,15 +100,13 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
   private record ListJson(@Nullable String ring, @Nullable String strength, List<JobJson> jobs) {}
 
   Response list(Request request) {
-    return Json.response(
-        200,
+    return Json.withList(
         new ListJson(
             rings.first().map(JobRing::name).orElse(null),
             rings.first().map(JobRing::strength).orElse(null),
-            rings.jobs().stream()
-                .filter(job -> request.mayUse(job.name()))
-                .map(job -> json(job, 1))
-                .toList()));
+            List.of()),
+        rings.jobs().stream().filter(job -> request.mayUse(job.name())).toList(),
+        job -> json(job, 1));
   }
 
   Response one(Request request) {
@@ -190,6 +189,9 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
       throw HttpProblem.invalidParameter(
           "every",
           "A cron job needs \"every\", the period of its schedule, such as 24h. A service needs \"holder\".");
+    }
+    if (rings.job(request.pathParam("job")).isEmpty()) {
+      HeapBudget.require(0);
     }
     JobRequest.Builder begin =
         of(request, Verb.BEGIN)

@@ -4,6 +4,7 @@ import io.ringdaemon.lock.LockEntry;
 import io.ringdaemon.lock.LockedKey;
 import io.ringdaemon.lock.Session;
 import io.ringdaemon.time.GoDuration;
+import io.ringdaemon.web.api.JsonList;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import java.math.BigInteger;
@@ -11,6 +12,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -30,6 +32,19 @@ final class ConsulJson {
         request.query().has("pretty")
             ? MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value) + "\n"
             : MAPPER.writeValueAsString(value));
+  }
+
+  /** A successful answer that is a list of any length. {@code json} makes that of an item. */
+  static <T> Response list(Request request, List<T> items, Function<T, ?> json) {
+    boolean pretty = request.query().has("pretty");
+    return Response.ofAnySize(
+        "application/json",
+        new JsonList<>(
+            pretty ? MAPPER.writerWithDefaultPrettyPrinter() : MAPPER.writer(),
+            MAPPER.createArrayNode(),
+            items,
+            json,
+            pretty ? "\n" : ""));
   }
 
   /** Fails with a {@link JacksonException}. */

@@ -11,6 +11,7 @@ import io.ringdaemon.lock.LockedKey;
 import io.ringdaemon.lock.Operation;
 import io.ringdaemon.lock.Operation.Verb;
 import io.ringdaemon.web.http.Body;
+import io.ringdaemon.web.http.HeapBudget;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.http.Request;
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
 
 /** {@code /v1/kv/}: keys, with and without locks. */
 final class KeyApi {
+  /** Holders of locks keep their state in such values, so lack of memory refuses none. */
+  private static final int MAX_SMALL_VALUE = 4 << 10;
+
   private final LockQueries queries;
 
   KeyApi(LockQueries queries) {
@@ -80,8 +84,10 @@ final class KeyApi {
   }
 
   private static Response tree(Request request, LockTable table, String prefix) {
-    List<?> found = existing(table, prefix).map(one -> ConsulJson.key(one, true)).toList();
-    return found.isEmpty() ? Response.empty(404) : ConsulJson.response(request, 200, found);
+    List<LockEntry> found = existing(table, prefix).toList();
+    return found.isEmpty()
+        ? Response.empty(404)
+        : ConsulJson.list(request, found, one -> ConsulJson.key(one, true));
   }
 
   private static Response names(Request request, LockTable table, String prefix) {
@@ -95,7 +101,7 @@ final class KeyApi {
             .toList();
     return found.isEmpty() && !prefix.isEmpty()
         ? Response.empty(404)
-        : ConsulJson.response(request, 200, found);
+        : ConsulJson.list(request, found, name -> name);
   }
 
   private static String upTo(String separator, String name, int from) {
@@ -116,6 +122,9 @@ final class KeyApi {
         query.has("cas")
             ? Verb.CAS
             : query.has("acquire") ? Verb.LOCK : query.has("release") ? Verb.UNLOCK : Verb.SET;
+    if (body.length > MAX_SMALL_VALUE && (verb == Verb.SET || verb == Verb.CAS)) {
+      HeapBudget.require(body.length);
+    }
     String session = query.text(verb == Verb.LOCK ? "acquire" : "release");
     return change(
         request, new Operation(verb, key, ByteString.copyFrom(body), flags, index, session));

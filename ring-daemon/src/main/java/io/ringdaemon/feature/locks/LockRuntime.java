@@ -8,6 +8,7 @@ import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
+import io.ringdaemon.internal.Heap;
 import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.kv.Totals;
 import io.ringdaemon.lock.LockCommand;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> created on the loop; otherwise any thread.
  */
 final class LockRuntime implements LockService, ChosenRing.Running {
-  static final long MAX_MEMORY = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
+  static final long MAX_MEMORY = Math.min(32 << 20, Heap.FOR_LIMITS / 16);
 
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 

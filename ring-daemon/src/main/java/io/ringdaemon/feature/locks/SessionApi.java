@@ -234,13 +234,12 @@ final class SessionApi {
         scope,
         prefix,
         view ->
-            ConsulJson.response(
+            ConsulJson.list(
                 request,
-                200,
                 view.table().sessions().stream()
                     .filter(entry -> !entry.isTombstone() && wanted.test(entry))
                     .filter(entry -> SessionIds.mayUse(request, entry.name()))
-                    .map(ConsulJson::session)
-                    .toList()));
+                    .toList(),
+                ConsulJson::session));
   }
 }

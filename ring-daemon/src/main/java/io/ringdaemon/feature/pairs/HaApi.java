@@ -40,11 +40,12 @@ final class HaApi {
   private HaApi() {}
 
   static Response clusters(HaStatus status) {
-    return Json.response(
-        200,
+    return Json.withList(
         new Clusters(
-            status.clusters().stream().map(one -> Cluster.of(one, status)).toList(),
+            List.of(),
             status.trouble().map(trouble -> trouble.sentence(status.now())).orElse(null),
-            status.undelivered().map(Finding::what).orElse(null)));
+            status.undelivered().map(Finding::what).orElse(null)),
+        status.clusters(),
+        one -> Cluster.of(one, status));
   }
 }

@@ -7,6 +7,7 @@ import io.ringdaemon.hatracker.Elections;
 import io.ringdaemon.hatracker.HaTracker;
 import io.ringdaemon.hatracker.HaTracker.Change;
 import io.ringdaemon.hatracker.HaTracker.ClusterStatus;
+import io.ringdaemon.internal.Heap;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
@@ -77,7 +78,7 @@ final class HaRuntime implements PairSource {
       Receivers receivers,
       Executor executor,
       Metrics metrics) {
-    long heap = Runtime.getRuntime().maxMemory();
+    long heap = Heap.FOR_LIMITS;
     long forClusters = heap / 8; // half of what gossip keeps, so that rings have room
     this.world = world;
     this.config = config;

@@ -16,6 +16,7 @@ import io.ringdaemon.hatracker.HaTracker;
 import io.ringdaemon.hatracker.ReplicaDescCodec;
 import io.ringdaemon.hatracker.ReplicaElections;
 import io.ringdaemon.hatracker.StoredElections;
+import io.ringdaemon.internal.Heap;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
@@ -78,9 +79,7 @@ public final class Pairs implements Feature {
     var file =
         ValueFile.of(node.world(), node.dataDir(), "ha.elections", ElectedReplicasCodec.INSTANCE);
     ElectedReplicas saved =
-        file.load(
-                node.config().memberlist().tombstoneRetention(),
-                Runtime.getRuntime().maxMemory() / 16)
+        file.load(node.config().memberlist().tombstoneRetention(), Heap.FOR_LIMITS / 16)
             .filter(it -> it.until().plus(MAX_RESTART).isAfter(node.world().now()))
             .map(ValueFile.Saved::value)
             .orElse(ElectedReplicas.EMPTY);

@@ -1,10 +1,12 @@
 package io.ringdaemon.feature.pools;
 
+import com.google.protobuf.ByteString;
 import io.ringdaemon.feature.workers.ItemChecks;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.PoolLimits;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.web.api.JsonBody;
+import io.ringdaemon.web.http.Body;
 import io.ringdaemon.web.http.HttpProblem;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -29,7 +31,7 @@ record ListBody(PoolEdit edit, Optional<String> ifMatch) {
           PoolEdit.Verb.RESTART);
 
   /** The body of a PUT. */
-  static ListBody list(String json) {
+  static ListBody list(Body.Bytes json) {
     var body = read(json, List.of("items", "count", "ifMatch"));
     body.requireOneOf("items", "count");
     return of(
@@ -43,7 +45,7 @@ record ListBody(PoolEdit edit, Optional<String> ifMatch) {
   }
 
   /** The body of a PATCH. */
-  static ListBody change(String json) {
+  static ListBody change(Body.Bytes json) {
     var body = read(json, List.of("add", "remove", "restart", "ifMatch"));
     var given = VERBS.entrySet().stream().filter(it -> body.has(it.getKey())).toList();
     if (given.size() != 1) {
@@ -53,7 +55,7 @@ record ListBody(PoolEdit edit, Optional<String> ifMatch) {
     return of(body, body.has("add") ? edit : edit.clearData());
   }
 
-  private static JsonBody read(String json, List<String> fields) {
+  private static JsonBody read(Body.Bytes json, List<String> fields) {
     try {
       return JsonBody.read(json, fields);
     } catch (HttpProblem problem) {
@@ -109,9 +111,11 @@ record ListBody(PoolEdit edit, Optional<String> ifMatch) {
               throw new HttpProblem(422, why).ofType("pool-full");
             });
     PoolEdit.Builder edit = PoolEdit.newBuilder().addAllItems(items.keySet());
-    return items.values().stream().allMatch(String::isEmpty)
-        ? edit
-        : edit.addAllData(items.values());
+    if (!items.values().stream()
+        .allMatch(String::isEmpty)) { // as bytes, because strings can take twice the memory
+      items.values().forEach(data -> edit.addDataBytes(ByteString.copyFromUtf8(data)));
+    }
+    return edit;
   }
 
   private static boolean isItem(JsonNode entry) {

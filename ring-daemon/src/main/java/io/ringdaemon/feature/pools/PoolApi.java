@@ -8,8 +8,6 @@ import io.ringdaemon.feature.workers.PoolView.ItemView;
 import io.ringdaemon.feature.workers.PoolView.Status;
 import io.ringdaemon.feature.workers.TermJson;
 import io.ringdaemon.feature.workers.WorkerApi;
-import io.ringdaemon.pool.Pool;
-import io.ringdaemon.pool.internal.Lists;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
@@ -17,13 +15,13 @@ import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.api.Json;
+import io.ringdaemon.web.http.HeapBudget;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.IfMatch;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
-import java.util.LinkedHashMap;
+import java.security.SecureRandom;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +33,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The JSON routes that show pools and change their lists (docs/api.md). Any thread. */
 final class PoolApi {
+  private static final int MAX_SHORT_BODY = 64 << 10;
+
   private record ListJson(List<SummaryJson> pools) {}
 
   private record SummaryJson(
@@ -57,6 +57,8 @@ final class PoolApi {
       @Nullable String etag,
       List<WorkerJson> workers,
       List<ItemJson> items) {}
+
+  private record UploadJson(String pool, @Nullable Integer percentStored) {}
 
   private record WorkerJson(
       String id,
@@ -119,7 +121,7 @@ final class PoolApi {
 
   Response one(Request request) {
     PoolView pool = ring.get().named(request.pathParam("pool"));
-    String tag = request.mayChange() ? tag(pool.pool()) : "";
+    String tag = request.mayChange() ? pool.pool().tag() : "";
     PoolJson json =
         new PoolJson(
             pool.name(),
@@ -129,14 +131,8 @@ final class PoolApi {
             pool.pool().version(),
             Json.orNull(tag),
             pool.pool().workers().stream().map(worker -> json(pool, worker, request)).toList(),
-            pool.items().stream().map(item -> json(pool, item, request)).toList());
-    return tagged(Json.response(200, json), tag);
-  }
-
-  private static String tag(Pool pool) {
-    Map<String, String> list = new LinkedHashMap<>();
-    pool.items().forEach(item -> list.put(item, pool.data(item)));
-    return Lists.tag(list);
+            List.of());
+    return tagged(Json.withList(json, pool.items(), item -> json(pool, item, request)), tag);
   }
 
   /** The tag is that of the list alone, so it can't tell a client that its copy is current. */
@@ -193,17 +189,47 @@ final class PoolApi {
         request.mayChange() ? pool.pool().data(item.name()) : "");
   }
 
+  Response upload(Request request) {
+    String pool = requests.about(request).getPool();
+    return Json.response(
+        200,
+        new UploadJson(
+            pool,
+            ring.get()
+                .member()
+                .uploadProgress(pool)
+                .map(share -> (int) (100 * share))
+                .orElse(null)));
+  }
+
   CompletionStage<Response> put(Request request) {
-    return edit(request, ListBody.list(request.body().text()));
+    requireMemory(request);
+    return edit(request, ListBody.list(request.body()));
   }
 
   CompletionStage<Response> patch(Request request) {
-    return edit(request, ListBody.change(request.body().text()));
+    ListBody change = ListBody.change(request.body());
+    if (change.edit().getVerb() == PoolEdit.Verb.ADD) {
+      requireMemory(request);
+    }
+    return edit(request, change);
+  }
+
+  /**
+   * Lack of memory refuses no short list, because it may replace a long one, or come from a worker
+   * that starts.
+   */
+  private static void requireMemory(Request request) {
+    int bytes = request.body().array().length;
+    if (bytes > MAX_SHORT_BODY) {
+      HeapBudget.require(2L * bytes);
+    }
   }
 
   /** Creates a pool unless there is one. Workers may do that only by option. */
   CompletionStage<Response> create(Request request) {
-    ListBody body = ListBody.list(request.body().text());
+    requireMemory(request);
+    ListBody body = ListBody.list(request.body());
     PoolEdit edit = body.edit().toBuilder().setVerb(PoolEdit.Verb.CREATE).build();
     // An edit that adds nothing asks the leader whether the pool exists. Older leaders know it,
     // too.
@@ -247,7 +273,7 @@ final class PoolApi {
     PoolEdit edit = body.edit().toBuilder().setForce(force).build();
     int restarted = edit.getVerb() == PoolEdit.Verb.RESTART ? edit.getItemsCount() : 0;
     return submit(
-        conditional(request, body.ifMatch()).setEdit(edit),
+        conditional(request, body.ifMatch()).setEdit(edit).setEditId(new SecureRandom().nextLong()),
         result -> changed(request, result, restarted));
   }
 

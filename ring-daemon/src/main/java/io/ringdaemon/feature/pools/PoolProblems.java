@@ -7,6 +7,7 @@ import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.PoolView.Status;
 import io.ringdaemon.feature.workers.RingProblems;
 import io.ringdaemon.feature.workers.Terms;
+import io.ringdaemon.internal.ComputedList;
 import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.internal.Term;
 import io.ringdaemon.proto.PoolWorker;
@@ -47,7 +48,7 @@ final class PoolProblems {
                       ? "They get one within seconds, or when the lease of a silent worker has ended."
                       : "Start more workers, or raise their --max: ring-daemon work %s -- COMMAND"
                           .formatted(pool.name()))
-              .about(unassigned.stream().map(item -> lostOn(terms, item)).toList())
+              .about(unassigned.stream().map(item -> lostOn(terms, item)).distinct().toList())
               .with(new Finding.Details(href, "")));
     }
     List<String> failing = pool.with(Status.FAILING);
@@ -91,7 +92,7 @@ final class PoolProblems {
   }
 
   private static String names(List<String> items) {
-    return Wording.names(items.stream().map(Passwords::masked).toList());
+    return Wording.names(new ComputedList<>(items.size(), i -> Passwords.masked(items.get(i))));
   }
 
   /** Empty if the worker has no stuck item. */

@@ -88,6 +88,7 @@ public final class Pools implements Feature, SnapshotSource {
             pool + "/events",
             HttpHandler.now(request -> EventsJson.response(ring(), request.pathParam("pool"))))
         .get(pool + "/items/{item}", HttpHandler.now(api::item))
+        .get(pool + "/upload", HttpHandler.now(api::upload))
         .on("POST", pool, Access.WORK, api::create)
         .on("PUT", pool, api::put)
         .on("PATCH", pool, api::patch)

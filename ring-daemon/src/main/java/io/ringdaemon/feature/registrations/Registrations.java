@@ -20,6 +20,7 @@ import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.api.Numbers;
 import io.ringdaemon.web.http.Access;
+import io.ringdaemon.web.http.HeapBudget;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
@@ -121,6 +122,9 @@ public final class Registrations implements Feature {
             request.body().text(),
             defaults(request),
             world.now());
+    if (state.view(wanted.ring()).filter(ring -> ring.hasInstance(wanted.id())).isEmpty()) {
+      HeapBudget.require(0);
+    }
     Optional<HandoverProgress> handover = handover(request);
     Supplier<CompletableFuture<Confirmation>> put =
         () -> {

@@ -4,6 +4,7 @@ import io.ringdaemon.daemon.config.Redaction;
 import io.ringdaemon.daemon.config.TargetsConfig;
 import io.ringdaemon.daemon.process.HttpCall;
 import io.ringdaemon.text.Printable;
+import io.ringdaemon.web.http.HeapBudget;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -144,6 +145,9 @@ final class Source {
   }
 
   private void reserve(long bytes) {
+    if (bytes > taken) {
+      HeapBudget.require(bytes - taken);
+    }
     if (bytes > taken && settle(bytes) < 0) {
       throw new IllegalStateException(
           "targets may take a quarter of the Java heap; raise -Xmx in JAVA_OPTS");

@@ -4,6 +4,7 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.internal.Heap;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.DaemonState;
@@ -69,7 +70,7 @@ public final class Targets implements Feature {
           return thread;
         };
     ScheduledExecutorService threads = Executors.newScheduledThreadPool(2, factory);
-    AtomicLong memory = new AtomicLong(Runtime.getRuntime().maxMemory() / 4);
+    AtomicLong memory = new AtomicLong(Heap.FOR_LIMITS / 4);
     List<TargetList> lists = new ArrayList<>();
     node.config()
         .targets()

@@ -76,6 +76,7 @@ public final class PoolRing {
       PoolMember member,
       boolean inStore,
       List<TableFile<PoolTable>> files,
+      List<Pool> saved,
       CrashedClients crashes,
       Supplier<ClusterLabel> label) {
     this.kind = kind;
@@ -86,12 +87,7 @@ public final class PoolRing {
     this.files = files;
     this.crashes = crashes;
     this.label = label;
-    List<Pool> saved =
-        files.stream()
-            .flatMap(file -> file.atStart().stream())
-            .flatMap(copy -> copy.table().pools().stream())
-            .filter(pool -> !pool.timeline().events().isEmpty())
-            .toList();
+
     this.events = new EventLog(world, saved, (name, event) -> log(kind.poolKind(), name, event));
   }
 
@@ -106,7 +102,8 @@ public final class PoolRing {
         event.text());
   }
 
-  private void logEvents() {
+  private void follow() {
+    member.listen(changed -> dropOutdatedViews());
     member.table().pools().forEach(events::see);
     member.listen(changed -> changed.forEach(name -> events.see(member.table().pool(name))));
   }
@@ -155,6 +152,12 @@ public final class PoolRing {
       }
       files.put(table, openFile(node, fileName(place, table), hasVoters));
     }
+    List<Pool> saved =
+        files.values().stream()
+            .flatMap(file -> file.atStart().stream())
+            .flatMap(copy -> copy.table().pools().stream())
+            .filter(pool -> !pool.timeline().events().isEmpty())
+            .toList();
     Courier courier = node.gossip().orElseThrow().store().courier();
     Function<String, TableDisk<PoolTable>> disks =
         table -> {
@@ -181,9 +184,10 @@ public final class PoolRing {
             member,
             place.locking().isPresent(),
             List.copyOf(files.values()),
+            saved,
             crashedClients(kind, node),
             node.gossip().orElseThrow().mesh()::label);
-    place.world().loop().execute(started::logEvents);
+    place.world().loop().execute(started::follow);
     return started;
   }
 
@@ -294,6 +298,19 @@ public final class PoolRing {
       views = last;
     }
     return last.pools;
+  }
+
+  /** They would keep a replaced list in memory until the next reader comes. */
+  @SuppressWarnings("ReferenceEquality")
+  private void dropOutdatedViews() {
+    Views last = views;
+    PoolTable table = member.table();
+    if (last.table != table) {
+      views =
+          new Views(
+              PoolTable.EMPTY,
+              last.pools.stream().filter(view -> view.pool() == table.pool(view.name())).toList());
+    }
   }
 
   public Optional<PoolView> find(String name) {

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.workers;
 
+import io.ringdaemon.internal.ComputedList;
 import io.ringdaemon.pool.Grant;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.PoolKind;
@@ -91,8 +92,9 @@ public final class PoolView {
   private final Pool pool;
   private final Map<String, List<String>> stuckByWorker = new LinkedHashMap<>();
   private final Set<String> stuck = new HashSet<>();
-  private final Map<String, ItemView> items = new LinkedHashMap<>();
+  private final Map<String, PoolFailure> failures = new HashMap<>();
   private final Map<Status, List<String>> byStatus = new EnumMap<>(Status.class);
+
   private volatile @Nullable Map<String, List<Term>> terms; // null until they are needed
 
   public PoolView(Pool pool) {
@@ -104,16 +106,13 @@ public final class PoolView {
       }
     }
     stuckByWorker.values().forEach(stuck::addAll);
-    Map<String, PoolFailure> failures = new HashMap<>();
     pool.failures().forEach(failure -> failures.putIfAbsent(failure.getItem(), failure));
     for (String name : pool.items()) {
-      ItemView item = view(name, Optional.ofNullable(failures.get(name)));
-      items.put(name, item);
-      byStatus.computeIfAbsent(item.status, any -> new ArrayList<>()).add(name);
+      byStatus.computeIfAbsent(view(name).status, any -> new ArrayList<>()).add(name);
     }
   }
 
-  private ItemView view(String name, Optional<PoolFailure> failure) {
+  private ItemView view(String name) {
     Optional<Grant> grant = Optional.ofNullable(pool.grants().get(name));
     Optional<PoolWorker> worker = grant.flatMap(it -> pool.worker(it.worker()));
     Status status;
@@ -134,7 +133,7 @@ public final class PoolView {
         worker,
         grant.map(Grant::epoch).orElse(0L),
         pool.history(name).restarts(),
-        failure);
+        Optional.ofNullable(failures.get(name)));
   }
 
   public Pool pool() {
@@ -145,12 +144,13 @@ public final class PoolView {
     return pool.name();
   }
 
+  /** Each is made when it is read. */
   public List<ItemView> items() {
-    return List.copyOf(items.values());
+    return new ComputedList<>(pool.items().size(), i -> view(pool.items().get(i)));
   }
 
   public Optional<ItemView> item(String name) {
-    return Optional.ofNullable(items.get(name));
+    return Optional.of(name).filter(pool::lists).map(this::view);
   }
 
   /** An item's terms that have ended, the latest first, as far as they are known. */
@@ -245,6 +245,6 @@ public final class PoolView {
   /** Whether the responsive workers have room for all items. */
   public boolean hasRoom() {
     return pool.workers().stream().filter(Pool::isResponsive).mapToLong(Pool::capacity).sum()
-        >= items.size();
+        >= pool.items().size();
   }
 }

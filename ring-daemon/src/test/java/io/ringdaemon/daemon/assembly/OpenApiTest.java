@@ -592,6 +592,7 @@ final class OpenApiTest {
         new Call("GET " + pool + "/items/{item}", "/api/v1/pools/p/items/b"),
         new Call("GET " + pool + "/events", "/api/v1/pools/p/events"),
         new Call("GET " + pool + "/events", "/api/v1/pools/q/events"),
+        new Call("GET " + pool + "/upload", "/api/v1/pools/p/upload"),
         new Call("GET /pools", "/pools"),
         new Call("GET /pools/{pool}", "/pools/p"),
         new Call("DELETE " + worker, "/api/v1/pools/p/workers/w?incarnation=i"),

@@ -130,11 +130,12 @@ class ClientCommandsTest {
     daemon.answer(
         "GET /api/v1/members",
         200,
-        "{'members':[{'name':'new','protocolLevel':7,'committedAt':'2026-12-29T09:47:17Z'},"
+        "{'members':[{'name':'new','protocolLevel':7,'committedAt':'2026-12-29T09:47:17Z','roundTripMillis':0.4},"
             + "{'name':'old','protocolLevel':5,'committedAt':null}]}");
 
     assertThat(ask("members").out())
-        .isEqualTo("NAME  LEVEL  COMMITTED\nnew   7      2026-12-29\nold   5\n");
+        .isEqualTo(
+            "NAME  LEVEL  COMMITTED   ROUND TRIP\nnew   7      2026-12-29  0.4ms\nold   5\n");
   }
 
   @Test

@@ -147,4 +147,42 @@ class LauncherTest {
     assertThat(refused.code()).isEqualTo(1);
     assertThat(refused.output()).contains("/opt/a:b/lib: Java can't load programs from a folder");
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "256, 0::/, memory.max, max, 128",
+    "1024, 0::/, memory.max, max, 256",
+    "65536, 0::/, memory.max, max, 512",
+    "65536, 0::/, memory.max, 335544320, 128",
+    "65536, 0::/slice/unit, slice/memory.max, 1073741824, 256",
+    "65536, 4:memory:/docker/a, memory/memory.limit_in_bytes, 1073741824, 256",
+    "1024, 4:memory:/, memory/memory.limit_in_bytes, 9223372036854771712, 256"
+  })
+  void theHeapIsAQuarterOfTheHostOrContainer(
+      int hostMebibytes, String group, String limitFile, String limit, String heap)
+      throws IOException {
+    for (var file :
+        Map.of(
+                "proc/meminfo",
+                "MemTotal:  " + hostMebibytes * 1024 + " kB",
+                "proc/self/cgroup",
+                group,
+                "sys/fs/cgroup/" + limitFile,
+                limit)
+            .entrySet()) {
+      Files.createDirectories(home.resolve(file.getKey()).getParent());
+      Files.writeString(home.resolve(file.getKey()), file.getValue() + "\n");
+    }
+
+    assertThat(run("size_heap .; echo $heap_mib", Map.of()).output()).isEqualTo(heap);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', true", "-Xmx128m, false", "-Xmx1g, false"})
+  void limitsFollowOnlyAHeapThatTheUserHasSet(String options, boolean areFixed) throws IOException {
+    run("archive=; start run >flags", Map.of("JAVA_OPTS", options));
+
+    assertThat(Files.readString(home.resolve("flags")).contains("heap-for-limits=134217728 "))
+        .isEqualTo(areFixed);
+  }
 }

@@ -1,12 +1,13 @@
 package io.ringdaemon.gossip.wire;
 
+import io.ringdaemon.internal.Heap;
+
 /**
  * How many bytes all values of another program may take, as it sends them. While they are decoded,
  * they take a multiple of that. So the limit grows with the heap.
  */
 public final class StateLimit {
-  public static final int BYTES =
-      (int) Math.max(8 << 20, Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16));
+  public static final int BYTES = (int) Math.max(8 << 20, Math.min(64 << 20, Heap.FOR_LIMITS / 16));
 
   private StateLimit() {}
 }

@@ -8,14 +8,19 @@ import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobTable;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.lifecycle.Phase;
+import io.ringdaemon.pool.Pool;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobList;
 import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.proto.PoolEdit;
+import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult.Decision;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Tables that are larger than what a connection takes at once. */
@@ -25,9 +30,11 @@ final class LargeTableStories {
           new Scenario("large-table-voter-replaced", 4, LargeTableStories::voterReplaced),
           new Scenario("large-table-disk-lost", 3, LargeTableStories::diskLost),
           new Scenario("large-table-slow-voter", 3, LargeTableStories::slowVoter),
+          new Scenario("large-table-thin-links", 3, LargeTableStories::thinLinks),
+          new Scenario("large-table-answer-lost", 3, LargeTableStories::answerLost),
           new Scenario("large-table-blank-voter", 3, LargeTableStories::blankVoter));
 
-  /** With their data, three times what a connection takes. */
+  /** With their data, 3 MB. */
   private static final int ITEMS = 3_000;
 
   private static final int JOBS = 3_000;
@@ -86,7 +93,8 @@ final class LargeTableStories {
    * and must then fetch the whole table.
    */
   private static void diskLost(Simulation sim, int count) {
-    VotedCluster cluster = filled(sim, count, ITEMS);
+    int items = 4_000; // more than an outbox takes at once
+    VotedCluster cluster = filled(sim, count, items);
     List<String> voters = Scenarios.shuffled(sim, cluster.hosts(0, 1, 2));
     for (String voter : voters) {
       wipe(sim, cluster, voter);
@@ -95,7 +103,7 @@ final class LargeTableStories {
         wipe(sim, cluster, voter);
       }
       sim.runUntil(MINUTE, voter + " has the tables", sim.disk(voter)::hasCompletePools);
-      assertThat(sim.node(voter).pools().table().pool(SimPool.POOL).items()).hasSize(ITEMS);
+      assertThat(sim.node(voter).pools().table().pool(SimPool.POOL).items()).hasSize(items);
     }
     sim.node(voters.get(0)).kill();
     cluster.assertNothingIsLost();
@@ -125,6 +133,79 @@ final class LargeTableStories {
     assertThat(reader.bytes()).as("bytes sent to " + slow).isLessThan(3 * TABLE_BYTES);
   }
 
+  /**
+   * Over links of 3 Mbit/s, which may be long and lossy too, a list is stored, and a voter that has
+   * lost its disk catches up.
+   */
+  private static void thinLinks(Simulation sim, int count) {
+    VotedCluster cluster = filled(sim, count, 10);
+    sim.mesh().bandwidth(0);
+    Duration oneWay = Duration.ofMillis(List.of(15, 80).get(sim.chance().nextInt(2)));
+    sim.mesh()
+        .conditions(
+            Conditions.CALM
+                .latency(oneWay, oneWay.plusMillis(1))
+                .loss(sim.chance().nextInt(2) * 0.002));
+    List<Bottleneck> links =
+        cluster.names.stream().map(it -> sim.mesh().thinLink(it, 375_000)).toList();
+    SimNode leader = sim.node(sim.agreedLeader().orElseThrow());
+    Set<Long> epochs = new HashSet<>();
+    sim.always(
+        () ->
+            leader
+                .leadership()
+                .leaderAt(leader.loop().nanoTime())
+                .ifPresent(it -> epochs.add(it.epoch())));
+    sim.always(() -> sim.running().forEach(it -> assertThat(it.store().problems()).isEmpty()));
+    String follower = follower(sim, cluster);
+
+    var answer = cluster.pool.list(follower, Pool.numbers(ITEMS));
+    sim.runUntil(
+        MINUTE,
+        "half of the list is stored",
+        () -> sim.node(follower).pools().uploadProgress(SimPool.POOL).orElse(0.0) > 0.5);
+    sim.runUntil(Duration.ofSeconds(40), "the list is stored", answer::isDone);
+    assertThat(answer.join().getAdded()).as(answer.join().getReason()).isEqualTo(ITEMS);
+    // Three copies are needed: one to the leader, and two from it.
+    assertThat(links.stream().mapToLong(Bottleneck::bytes).sum()).isLessThan(6L * TABLE_BYTES);
+    assertThat(epochs).hasSize(1);
+
+    wipe(sim, cluster, follower);
+    sim.runUntil(MINUTE, follower + " has the tables", sim.disk(follower)::hasCompletePools);
+    // A voter without a disk may have promised any epoch, so the leader takes one more.
+    assertThat(epochs).hasSizeLessThanOrEqualTo(2);
+    assertThat(sim.agreedLeader()).contains(leader.name());
+  }
+
+  private static String follower(Simulation sim, VotedCluster cluster) {
+    String leader = sim.agreedLeader().orElseThrow();
+    return cluster.names.stream().filter(it -> !it.equals(leader)).findFirst().orElseThrow();
+  }
+
+  /** The leader dies when a voter has stored a list, but before it has answered. */
+  private static void answerLost(Simulation sim, int count) {
+    VotedCluster cluster = filled(sim, count, 10);
+    sim.mesh().conditions(Conditions.CALM.latency(Duration.ofMillis(150), Duration.ofMillis(151)));
+    SimNode leader = sim.node(sim.agreedLeader().orElseThrow());
+    SimNode follower = sim.node(follower(sim, cluster));
+    List<String> items = Pool.numbers(100);
+    PoolEdit.Builder edit =
+        PoolEdit.newBuilder()
+            .addAllItems(items)
+            .addAllData(items.stream().map(cluster.pool.data).toList());
+
+    var answer =
+        cluster.pool.submit(follower.name(), PoolRequest.newBuilder().setEdit(edit).setEditId(7));
+    sim.runUntil(
+        MINUTE,
+        "a voter has the list",
+        () -> follower.pools().table().pool(SimPool.POOL).lists("0"));
+    leader.kill();
+    sim.runUntil(MINUTE, "an answer", answer::isDone);
+    assertThat(List.of(answer.join().getAdded(), answer.join().getRemoved()))
+        .containsExactly(100, 10);
+  }
+
   private static void addJobs(Simulation sim, SimNode node) {
     JobList.Builder list = JobList.newBuilder();
     Instant now = node.clock();
@@ -150,9 +231,7 @@ final class LargeTableStories {
   private static void blankVoter(Simulation sim, int count) {
     VotedCluster cluster = filled(sim, count, 200);
     sim.mesh().conditions(Conditions.CALM);
-    String leader = sim.agreedLeader().orElseThrow();
-    String blank =
-        cluster.hosts(0, 1, 2).stream().filter(it -> !it.equals(leader)).findFirst().orElseThrow();
+    String blank = follower(sim, cluster);
     sim.mesh().losesMessagesAbove(20_000);
     wipe(sim, cluster, blank);
     sim.runUntil(

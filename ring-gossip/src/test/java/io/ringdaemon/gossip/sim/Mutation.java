@@ -481,6 +481,24 @@ record Mutation(String name, String source, String text, String replacement, Str
               "false ? Format.PART_BY_PART",
               "large-table-disk-lost"),
           new Mutation(
+              "gossip: votes wait behind large messages",
+              GOSSIP + "store/Outbox.java",
+              "bytes.length < LARGE_MESSAGE",
+              "true",
+              "large-table-thin-links"),
+          new Mutation(
+              "gossip: repetitions fill a thin link",
+              GOSSIP + "store/Outbox.java",
+              "recent.contains(next.fingerprint)",
+              "false",
+              "large-table-thin-links"),
+          new Mutation(
+              "pools: the next leader executes an edit again",
+              CORE + "pool/Receipts.java",
+              "request.getEditId() != 0",
+              "false",
+              "large-table-answer-lost"),
+          new Mutation(
               "gossip: a slow node asks again for entries that it has yet to read",
               GOSSIP + "replica/RequestedEntries.java",
               "isBusy(nanos) && !overtaken ? MAX_WAIT : TIMEOUT",
@@ -717,7 +735,7 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "pools: changed data restarts nothing",
               CORE + "pool/PoolDraft.java",
-              "|| !list.data(item).equals(old.data(item))",
+              "|| !list.utf8(item).equals(old.utf8(item))",
               "",
               "items-with-data"),
           new Mutation(

@@ -12,12 +12,12 @@ import java.util.function.ToDoubleFunction;
 /** Gauges with a series for each item, for metrics whose labels come and go. */
 public final class Gauges<T> {
   private final List<T> items;
-  private final Function<T, Labels> labels;
+  private final List<Labels> labels; // of each item; all its series share them
   private final MetricSnapshots.Builder all = MetricSnapshots.builder();
 
   public Gauges(List<T> items, Function<T, Labels> labels) {
     this.items = items;
-    this.labels = labels;
+    this.labels = items.stream().map(labels).toList();
   }
 
   /** An item's value, and the labels that it has beside those of the item. */
@@ -31,11 +31,11 @@ public final class Gauges<T> {
   /** A gauge with a series for each item that has a sample. */
   public Gauges<T> addSome(String name, String help, Function<T, Optional<Sample>> sample) {
     GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
-    for (T item : items) {
+    for (int i = 0; i < items.size(); i++) {
+      Labels own = labels.get(i);
       sample
-          .apply(item)
-          .map(
-              it -> new GaugeDataPointSnapshot(it.value, labels.apply(item).merge(it.labels), null))
+          .apply(items.get(i))
+          .map(it -> new GaugeDataPointSnapshot(it.value, own.merge(it.labels), null))
           .ifPresent(gauge::dataPoint);
     }
     all.metricSnapshot(gauge.build());

@@ -1,6 +1,7 @@
 package io.ringdaemon.web.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ringdaemon.internal.ComputedList;
 import io.ringdaemon.model.Registrant;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
@@ -84,7 +85,7 @@ record InstanceJson(
         instance.clockOff(),
         seconds(instance.desc().readOnly().updated()),
         instance.desc().registrant().map(it -> Registration.of(it, instance.host())).orElse(null),
-        withTokens ? instance.owned().longs().boxed().toList() : null);
+        withTokens ? new ComputedList<>(instance.owned().size(), instance.owned()::at) : null);
   }
 
   private static @Nullable String seconds(long unix) {

@@ -3,6 +3,7 @@ package io.ringdaemon.web.api;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
+import io.ringdaemon.web.http.Body;
 import io.ringdaemon.web.http.HttpProblem;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,11 @@ public final class JsonBody {
 
   /** Refuses every field that isn't one of {@code fields}. */
   public static JsonBody read(String json, List<String> fields) {
+    return read(Body.Bytes.of(json), fields);
+  }
+
+  /** The same for a body that is too large to be made a string first. */
+  public static JsonBody read(Body.Bytes json, List<String> fields) {
     JsonNode body = Json.readLarge(json, ObjectNode.class);
     for (String name : body.propertyNames()) {
       if (!fields.contains(name)) {

@@ -33,7 +33,8 @@ final class NodeApi {
       String version,
       boolean isSelf,
       @Nullable Long protocolLevel,
-      @Nullable String committedAt) {
+      @Nullable String committedAt,
+      @Nullable Double roundTripMillis) {
     static Member of(MemberStatus member) {
       return new Member(
           member.name(),
@@ -47,7 +48,8 @@ final class NodeApi {
           member.build().version(),
           member.self(),
           member.build().protocolLevel().orElse(null),
-          member.build().committedAt().map(Json::time).orElse(null));
+          member.build().committedAt().map(Json::time).orElse(null),
+          member.roundTrip().map(it -> Math.round(it.toNanos() / 1e5) / 10.0).orElse(null));
     }
   }
 

@@ -1,9 +1,7 @@
 package io.ringdaemon.web.api;
 
-import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
-import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmClassLoadingMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmGarbageCollectorMetrics;
@@ -15,10 +13,7 @@ import io.ringdaemon.metrics.Latency;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Service;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.ringdaemon.web.http.Response;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -38,7 +33,6 @@ import java.util.stream.Stream;
  * them.
  */
 public final class PrometheusMetrics implements Metrics {
-  static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
 
   /** 40 series of little use; the library has no option to leave them out. */
   private static final String MEMORY_POOLS = "jvm_memory_pool_";
@@ -67,6 +61,8 @@ public final class PrometheusMetrics implements Metrics {
   }
 
   private final PrometheusRegistry registry = new PrometheusRegistry();
+  private final Scrapes scrapes =
+      new Scrapes(() -> registry.scrape(name -> !name.startsWith(MEMORY_POOLS)));
   private final Map<String, Family<LongAdder>> counters = new ConcurrentHashMap<>();
   private final Map<String, Family<DoubleSupplier>> gauges = new ConcurrentHashMap<>();
   private final Map<String, Family<Latency>> latencies = new ConcurrentHashMap<>();
@@ -143,18 +139,8 @@ public final class PrometheusMetrics implements Metrics {
   }
 
   /** Everything, in Prometheus' text format. */
-  String text() {
-    ByteArrayOutputStream out = new ByteArrayOutputStream(32 << 10);
-    try {
-      PrometheusTextFormatWriter.create()
-          .write(
-              out,
-              registry.scrape(name -> !name.startsWith(MEMORY_POOLS)),
-              EscapingScheme.UNDERSCORE_ESCAPING);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return out.toString(StandardCharsets.UTF_8);
+  Response scrape() {
+    return scrapes.response();
   }
 
   private Family<LongAdder> counterFamily(String name, String help, List<String> labels) {

@@ -95,6 +95,7 @@ final class RingApi {
       RingFeed feed = feed(new FeedName(name, tokens(request)));
       RingStatus first = poll.ring(request);
       keyHashes.check(request, first.ring());
+      RingJson.requireMemory(first, tokens(request));
       return Response.events(new RingStream(state, first, feed)).now();
     }
     if (tokens(request) || request.query().text("loaded").equals("true")) {
@@ -109,11 +110,13 @@ final class RingApi {
                 Response.of(
                     200,
                     "application/json",
-                    rings.of(
-                        status,
-                        form,
-                        now ->
-                            Body.Bytes.of(Json.write(RingJson.of(now, tokens(request))) + "\n")))));
+                    rings.of(status, form, now -> whole(now, tokens(request))))));
+  }
+
+  /** It isn't streamed, because all clients that have waited for a change share it. */
+  private static Body.Bytes whole(RingStatus status, boolean withTokens) {
+    RingJson.requireMemory(status, withTokens);
+    return Json.bytes("", RingJson.of(status, withTokens), "\n");
   }
 
   private RingFeed feed(FeedName name) {
@@ -140,14 +143,11 @@ final class RingApi {
   Response instances(Request request) {
     RingStatus status = checked(request, status(request));
     return tagged(
-        status, Json.response(200, new Instances(status.name(), instances(status, request))));
-  }
-
-  private static List<InstanceJson> instances(RingStatus status, Request request) {
-    boolean tokens = tokens(request);
-    return status.ring().instances().stream()
-        .map(one -> InstanceJson.of(one, status.lastContact(), tokens))
-        .toList();
+        status,
+        Json.withList(
+            new Instances(status.name(), List.of()),
+            status.ring().instances(),
+            one -> InstanceJson.of(one, status.lastContact(), tokens(request))));
   }
 
   private static boolean tokens(Request request) {

@@ -6,7 +6,6 @@ import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.LastContact;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.http.EventStream.EncodedEvent;
-import io.ringdaemon.web.http.EventStream.Event;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,7 +91,7 @@ final class RingFeed {
             now.instances.stream()
                 .map(one -> InstanceJson.of(one, now.lastContact, withTokens))
                 .toList();
-        whole = EncodedEvent.of(new Event("", "ring", Json.write(now.head.with(all))));
+        whole = encoded("ring", now.head.with(all));
         now.whole = new WeakReference<>(whole);
       }
       return whole;
@@ -112,18 +111,20 @@ final class RingFeed {
         changed.add(InstanceJson.of(after.get(), now.lastContact, withTokens && !sameTokens));
       }
     }
-    return EncodedEvent.of(
-        new Event(
-            "",
-            "change",
-            Json.write(
-                new Change(
-                    now.head.ring(),
-                    now.head.hash(),
-                    now.head.leaderId(),
-                    now.head.epoch(),
-                    changed,
-                    removed))));
+    return encoded(
+        "change",
+        new Change(
+            now.head.ring(),
+            now.head.hash(),
+            now.head.leaderId(),
+            now.head.epoch(),
+            changed,
+            removed));
+  }
+
+  /** A large ring has many megabytes, so it is written straight to bytes. Its JSON is one line. */
+  private static EncodedEvent encoded(String name, Object data) {
+    return new EncodedEvent(Json.bytes("event: " + name + "\ndata: ", data, "\n\n"));
   }
 
   /** The instances that joined, left, or differ in more than a heartbeat. Both lists are sorted. */

@@ -2,9 +2,11 @@ package io.ringdaemon.web.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.internal.ComputedList;
 import io.ringdaemon.model.Spread;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.http.HeapBudget;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +29,34 @@ record RingJson(
     long restartGraceMillis,
     List<InstanceJson> instances) {
 
+  private static final int INSTANCE_BYTES = 500;
+  private static final int TOKEN_BYTES = 11;
+
+  /** Clients route by the answer, so lack of memory refuses none below this size. */
+  private static final int MIN_LARGE_BYTES = 1 << 20;
+
+  /**
+   * Asks the {@link HeapBudget} for the JSON of a ring, and for the buffers in which it is made.
+   */
+  static void requireMemory(RingStatus status, boolean withTokens) {
+    long bytes =
+        status.ring().instances().stream()
+            .mapToLong(
+                one -> INSTANCE_BYTES + (withTokens ? (long) TOKEN_BYTES * one.owned().size() : 0))
+            .sum();
+    if (bytes > MIN_LARGE_BYTES) {
+      HeapBudget.require(2 * bytes);
+    }
+  }
+
   static RingJson of(RingStatus status, boolean withTokens) {
     return of(
         status,
-        status.ring().instances().stream()
-            .map(one -> InstanceJson.of(one, status.lastContact(), withTokens))
-            .toList());
+        new ComputedList<>(
+            status.ring().instances().size(),
+            i ->
+                InstanceJson.of(
+                    status.ring().instances().get(i), status.lastContact(), withTokens)));
   }
 
   static RingJson of(RingStatus status, List<InstanceJson> instances) {

@@ -11,6 +11,7 @@ import io.ringdaemon.partition.PartitionState;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
@@ -81,6 +82,17 @@ final class RingMetrics implements MultiCollector {
       leader(gauges, status);
     }
     snapshot.partitionRings().forEach(status -> partitions(gauges, status));
+    for (MemberStatus peer : snapshot.members()) {
+      peer.roundTrip()
+          .ifPresent(
+              time ->
+                  gauges.add(
+                      "ring_daemon_peer_round_trip_seconds",
+                      "The shortest round trip of the latest pings to a peer.",
+                      time.toNanos() / 1e9,
+                      "peer",
+                      peer.name()));
+    }
     return gauges.snapshots();
   }
 

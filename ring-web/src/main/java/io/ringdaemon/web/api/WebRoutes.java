@@ -160,9 +160,7 @@ public final class WebRoutes {
                     .now())
         .get("/version", now(node::version))
         .on("GET", "/debug/threads", Access.CHANGE, node::threads)
-        .get(
-            "/metrics",
-            request -> Response.of(200, PrometheusMetrics.CONTENT_TYPE, metrics.text()).now());
+        .get("/metrics", request -> metrics.scrape().now());
   }
 
   private static HttpHandler page(Function<Request, Response> answer) {

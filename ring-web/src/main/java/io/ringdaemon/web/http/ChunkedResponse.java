@@ -39,6 +39,7 @@ final class ChunkedResponse {
   private final Consumer<ChannelFuture> onLastWrite;
   private final Chunks chunks;
   private int unsent;
+  private long pause; // nanoseconds before each chunk
   private boolean scheduled;
   private boolean ended;
 
@@ -65,7 +66,7 @@ final class ChunkedResponse {
       scheduled = true;
       // Not execute(): Netty runs such tasks for up to a second before it reads from clients again.
       ctx.executor()
-          .schedule(() -> HttpConnection.runOrClose(ctx, this::next), 0, TimeUnit.NANOSECONDS);
+          .schedule(() -> HttpConnection.runOrClose(ctx, this::next), pause, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -79,9 +80,14 @@ final class ChunkedResponse {
       if (reserved > 0 && !shared.reserve(reserved)) {
         return; // onSent() tries again
       }
+      long began = ctx.executor().ticker().nanoTime();
       ByteBuf chunk = nextCounted(reserved);
       int size = countedSize(chunk);
-      ctx.writeAndFlush(new DefaultHttpContent(chunk)).addListener(done -> onSent(size));
+      ChannelFuture written = ctx.writeAndFlush(new DefaultHttpContent(chunk));
+      if (!chunks.alreadyCounted()) {
+        pause = shared.longAnswers.pauseAfter(began, ctx.executor().ticker().nanoTime());
+      }
+      written.addListener(done -> onSent(size));
     }
     if (chunks.hasNext()) {
       continueSending();

@@ -2,6 +2,7 @@ package io.ringdaemon.web.http;
 
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * A response body that consists of server-sent events, for {@code EventSource} in browsers or
@@ -39,9 +40,23 @@ public non-sealed interface EventStream extends Body {
   }
 
   /** An encoded event. Clients that are sent the same object share its memory. */
-  record EncodedEvent(Event event, Body.Bytes bytes) {
+  record EncodedEvent(Body.Bytes bytes) {
     public static EncodedEvent of(Event event) {
-      return new EncodedEvent(event, Body.Bytes.of(event.text()));
+      return new EncodedEvent(Body.Bytes.of(event.text()));
+    }
+
+    /** Decodes it again. */
+    public Event event() {
+      return new Event(field("id: "), field("event: "), field("data: "));
+    }
+
+    private String field(String start) {
+      return bytes
+          .text()
+          .lines()
+          .filter(line -> line.startsWith(start))
+          .map(line -> line.substring(start.length()))
+          .collect(Collectors.joining("\n"));
     }
   }
 

@@ -55,6 +55,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private static final Duration IDLE_TIMEOUT = Duration.ofHours(1);
 
   private static final int SMALL_RESPONSE = 4 << 10;
+  private static final long COSTLY_PAGE = Duration.ofMillis(50).toNanos();
 
   private final SharedState shared;
   private StrictRequestDecoder decoder;
@@ -248,18 +249,34 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void handle(ChannelHandlerContext ctx, IncomingRequest incoming, Request request) {
+    long began = now(ctx);
     CompletableFuture<Response> pending = shared.handler.handle(request).toCompletableFuture();
     pendingResponse = pending;
+    long ended = now(ctx);
     pending.whenComplete(
         (response, failure) -> {
           Response sent = failure == null ? response : toResponse(failure);
-          if (ctx.executor().inEventLoop()) {
+          long pause =
+              ended - began > COSTLY_PAGE && isPage(sent)
+                  ? shared.longAnswers.pauseAfter(began, ended)
+                  : 0;
+          if (pause > 0) { // its client can't ask for the next one meanwhile
+            ctx.executor()
+                .schedule(
+                    () -> runOrClose(ctx, () -> onResponse(ctx, incoming, sent)),
+                    pause,
+                    TimeUnit.NANOSECONDS);
+          } else if (ctx.executor().inEventLoop()) {
             runOrClose(ctx, () -> onResponse(ctx, incoming, sent));
           } else {
             ctx.executor()
                 .execute(() -> runInOrder(ctx, incoming, () -> onResponse(ctx, incoming, sent)));
           }
         });
+  }
+
+  private static boolean isPage(Response response) {
+    return response.headers().getOrDefault("Content-Type", "").startsWith("text/html");
   }
 
   /** Handlers answer expected failures themselves. */

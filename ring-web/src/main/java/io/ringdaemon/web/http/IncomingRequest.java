@@ -39,7 +39,8 @@ final class IncomingRequest {
   final boolean expectsContinue;
   final String acceptEncoding;
   final CompletableFuture<Body.Bytes> wholeBody = new CompletableFuture<>();
-  private final ByteArrayOutputStream body = new ByteArrayOutputStream(0);
+  private ByteArrayOutputStream body = new ByteArrayOutputStream(0); // until it is whole
+  private int bodyBytes;
   private final int headBytes;
   private int chunks;
 
@@ -131,9 +132,10 @@ final class IncomingRequest {
    */
   void addBody(ByteBuf bytes) {
     chunks++;
-    if (chunks > SMALL_CHUNKS_ALLOWED + body.size() / MIN_AVERAGE_CHUNK) {
+    if (chunks > SMALL_CHUNKS_ALLOWED + bodyBytes / MIN_AVERAGE_CHUNK) {
       throw HttpProblem.badRequest("The chunks of the request body are too small.");
     }
+    bodyBytes += bytes.readableBytes();
     try {
       bytes.readBytes(body, bytes.readableBytes());
     } catch (IOException e) {
@@ -142,17 +144,19 @@ final class IncomingRequest {
   }
 
   int bodyBytes() {
-    return body.size();
+    return bodyBytes;
   }
 
   /**
    * Memory of the data received so far. The body counts twice, because handlers convert it to text.
    */
   int memory() {
-    return headBytes + 2 * body.size();
+    return headBytes + 2 * bodyBytes;
   }
 
   void completeBody() {
-    wholeBody.complete(new Body.Bytes(body.toByteArray()));
+    byte[] whole = body.toByteArray();
+    body = new ByteArrayOutputStream(0);
+    wholeBody.complete(new Body.Bytes(whole));
   }
 }

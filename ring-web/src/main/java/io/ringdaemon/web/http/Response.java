@@ -1,10 +1,12 @@
 package io.ringdaemon.web.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /** A response. Immutable. */
 public record Response(int status, Map<String, String> headers, Body body) {
@@ -25,6 +27,22 @@ public record Response(int status, Map<String, String> headers, Body body) {
   /** Sends a body that is generated while it is sent. */
   public static Response streamed(int status, String contentType, StreamedBody body) {
     return of(status, contentType, body);
+  }
+
+  /**
+   * A successful answer whose size follows the data. A short one is sent as a whole. A long one is
+   * begun again and streamed, unless the {@link HeapBudget} refuses it.
+   */
+  public static Response ofAnySize(String contentType, StreamedBody body) {
+    ByteArrayOutputStream start = new ByteArrayOutputStream();
+    BooleanSupplier writeMore = body.begin(start);
+    while (writeMore.getAsBoolean()) {
+      if (start.size() > ChunkedResponse.CHUNK) {
+        HeapBudget.require(start.size());
+        return streamed(200, contentType, body);
+      }
+    }
+    return of(200, contentType, new Body.Bytes(start.toByteArray()));
   }
 
   public static Response of(int status, String contentType, String text) {

@@ -67,6 +67,9 @@ final class SharedState {
   /** Number of {@linkplain StreamedBody streamed bodies} that are being sent. */
   final AtomicInteger streamedBodies = new AtomicInteger();
 
+  /** For streamed bodies, and for pages that take long to make. */
+  final CpuShare longAnswers = new CpuShare(4);
+
   final AtomicInteger streams = new AtomicInteger();
 
   SharedState(HttpHandler handler, HttpLimits limits, Metrics metrics, BooleanSupplier stopping) {

@@ -39,8 +39,12 @@ public record KeyPage(
   static KeyPage of(PageData data, KeyStatus key, Optional<GossipStatus> gossip) {
     When updated = When.of(key.updated(), data.now());
     String name = Wording.shown(key.key());
-    String text = key.text().get();
-    int shown = Math.min(MAX, text.length());
+    StringBuilder shown = new StringBuilder();
+    int length = 0;
+    for (String part : key.text()) {
+      shown.append(part, 0, Math.min(part.length(), MAX - shown.length()));
+      length += part.length();
+    }
     return new KeyPage(
         Frame.of(data, "/memberlist", name, "").at(Paths.viewKey(key.key())),
         name,
@@ -52,8 +56,8 @@ public record KeyPage(
             new Fact("Entries", Integer.toString(key.entries())),
             new Fact("Tombstones", Integer.toString(key.tombstones())),
             new Fact("Size", String.format(Locale.ROOT, "%,d bytes", key.bytes()))),
-        Wording.lines(text.substring(0, shown)),
-        text.length() - shown,
+        Wording.lines(shown.toString()),
+        length - shown.length(),
         Paths.viewKey(key.key()) + "&format=text",
         Paths.deleteKey(key.key()),
         gossip.map(status -> changes(status, key, data.now())).orElse(List.of()),

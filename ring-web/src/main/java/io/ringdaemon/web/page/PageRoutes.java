@@ -14,6 +14,8 @@ import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
+import io.ringdaemon.web.http.StreamedBody;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -85,7 +87,10 @@ public final class PageRoutes {
       KeyStatus key = anyKey(query.text("viewKey"));
       return request.accepts("text/html") && !query.text("format").equals("text")
           ? Response.html(200, KeyPage.render(data(request), key, service.gossip()))
-          : Response.text(200, key.text().get());
+          : Response.ofAnySize(
+              "text/plain; charset=utf-8",
+              StreamedBody.of(
+                  key.text().size(), i -> key.text().get(i).getBytes(StandardCharsets.UTF_8)));
     }
     if (query.has("viewMsg")) {
       long id = messageId(query.text("viewMsg"));

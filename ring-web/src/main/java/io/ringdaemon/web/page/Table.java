@@ -4,7 +4,6 @@ import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * A table of a {@link FeaturePage}, with a row for each item. The first column names the row, and
@@ -175,9 +175,9 @@ public final class Table<T> {
   View view(Address address) {
     String wanted = address.query().getOrDefault("q", "").strip().toLowerCase(Locale.ROOT);
     List<T> found =
-        items.stream()
+        Stream.of(true, false)
+            .flatMap(warns -> items.stream().filter(item -> warning.test(item) == warns))
             .filter(item -> wanted.isEmpty() || searched(item).contains(wanted))
-            .sorted(Comparator.comparing(item -> !warning.test(item)))
             .toList();
     int last = Math.max(1, (found.size() + pageRows - 1) / pageRows);
     String asked = address.query().getOrDefault(pageField(), "");

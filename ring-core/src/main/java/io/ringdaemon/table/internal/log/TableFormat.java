@@ -1,5 +1,6 @@
 package io.ringdaemon.table.internal.log;
 
+import io.ringdaemon.internal.ComputedList;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.MalformedValueException;
@@ -57,7 +58,7 @@ public record TableFormat<V extends EntryMap<?, V>>(
       return List.of(encoder.apply(copy));
     }
     List<String> ids = table.content();
-    return new FileParts(
+    return new ComputedList<>(
         ids.size(),
         index -> encoder.apply(new Copy<>(table.only(List.of(ids.get(index))), copy.complete())));
   }

@@ -125,7 +125,8 @@ final class ItemExport {
       ItemRows read =
           new ItemFile(Optional.empty(), Optional.empty(), list::keySet)
               .parse("", table.getBytes(StandardCharsets.UTF_8));
-      return Lists.edited(list, PoolEdit.Verb.SET, read.items()).equals(list);
+      var stored = Lists.of(list);
+      return Lists.edited(stored, PoolEdit.Verb.SET, Lists.of(read.items())).equals(stored);
     } catch (CommandFailure refused) {
       return false;
     }

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.pools.commands;
 
+import com.google.protobuf.ByteString;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.JsonTree;
@@ -82,20 +83,22 @@ record ListChange(Verb verb, Map<String, String> items) {
 
   /** What the daemon would answer about {@code list}. */
   ObjectNode preview(Map<String, String> list) {
-    Map<String, String> after = Lists.edited(list, verb, items);
-    return ChangeReport.json(Lists.difference(list, after), verb == Verb.RESTART ? items.size() : 0)
+    Map<String, ByteString> after = Lists.edited(Lists.of(list), verb, Lists.of(items));
+    return ChangeReport.json(
+            Lists.difference(Lists.of(list), after, ""), verb == Verb.RESTART ? items.size() : 0)
         .put("items", after.size());
   }
 
   /** Why the leader would refuse this, unless it lacks room in all pools together. */
   Optional<String> refusal(Map<String, String> list, boolean force) {
     if (verb == Verb.RESTART) {
-      return Lists.refusalOfRestart(list, items.keySet());
+      return Lists.refusalOfRestart(Lists.of(list), items.keySet());
     }
-    Map<String, String> after = Lists.edited(list, verb, items);
+    Map<String, ByteString> after = Lists.edited(Lists.of(list), verb, Lists.of(items));
     long bytes =
         after.entrySet().stream()
-            .mapToLong(it -> (it.getKey() + it.getValue()).getBytes(StandardCharsets.UTF_8).length)
+            .mapToLong(
+                it -> it.getKey().getBytes(StandardCharsets.UTF_8).length + it.getValue().size())
             .sum();
     return after.isEmpty() && !force
         ? Optional.of(

@@ -14,7 +14,6 @@ import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.health.Wording;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -52,10 +51,6 @@ import tools.jackson.databind.node.ObjectNode;
       "Exit codes: 0 success, 1 no such pool or refused, 2 wrong usage, 3 can't reach the daemon"
     })
 public final class PoolCommand extends ClientCommand {
-  /** A longer list gets more time than other changes. */
-  private static final int SHORT_LIST = 1_000;
-
-  private static final Duration UPLOAD_TIME = Duration.ofMinutes(1);
 
   @Parameters(paramLabel = "NAME", arity = "0..1", description = "The pool. Default: all.")
   private Optional<String> name = Optional.empty();
@@ -356,8 +351,8 @@ public final class PoolCommand extends ClientCommand {
     ifMatch.ifPresent(tag -> request.put("ifMatch", tag));
     String target = path + (force ? "?force=true" : "");
     Answer answer =
-        change.items().size() > SHORT_LIST
-            ? daemon.changeWithin(change.method(), target, request, UPLOAD_TIME)
+        ListUpload.isNeeded(change.items())
+            ? new ListUpload(daemon, path, err()).send(change.method(), target, request)
             : daemon.change(change.method(), target, request);
     // The request has been checked here, so a daemon that finds it invalid or too large has other
     // rules.

@@ -104,9 +104,9 @@ class ItemExportTest {
       }
       String csv = ItemExport.csv(list);
       for (String export : List.of(ItemExport.json(list), csv)) {
-        assertThat(Lists.edited(list, Verb.SET, loaded(export)))
+        assertThat(Lists.edited(Lists.of(list), Verb.SET, Lists.of(loaded(export))))
             .as(export)
-            .containsExactlyEntriesOf(list);
+            .containsExactlyEntriesOf(Lists.of(list));
         assertThat(export.replaceFirst("^\uFEFF", "").lines())
             .allMatch(line -> Printable.text(line).equals(line));
       }

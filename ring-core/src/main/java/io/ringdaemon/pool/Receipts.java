@@ -1,0 +1,63 @@
+package io.ringdaemon.pool;
+
+import io.ringdaemon.proto.PoolChange;
+import io.ringdaemon.proto.PoolEdit;
+import io.ringdaemon.proto.PoolReceipt;
+import io.ringdaemon.proto.PoolRequest;
+import io.ringdaemon.proto.PoolResult;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What the latest edits of a list have done. A daemon repeats an edit whose answer is lost, as in a
+ * change of leader. Executed again, it would report no change, fail its own condition, or undo a
+ * later edit. Pure.
+ *
+ * @param latest the latest first; at most {@link #MAX}
+ */
+record Receipts(List<PoolReceipt> latest) {
+  private static final int MAX = 4;
+
+  /** The answer to an edit that has been executed; empty for any other request. */
+  Optional<PoolResult> answerTo(PoolRequest request, ItemList list) {
+    return latest.stream()
+        .filter(receipt -> request.getEditId() != 0 && receipt.getEditId() == request.getEditId())
+        .findFirst()
+        .map(receipt -> answer(receipt, list));
+  }
+
+  private PoolResult answer(PoolReceipt receipt, ItemList list) {
+    // With the tag of a later list, the client could overwrite what it has never seen.
+    String tag = receipt.equals(latest.get(0)) ? list.tag() : "";
+    return Decisions.DONE.toBuilder()
+        .setAdded(receipt.getAdded())
+        .setRemoved(receipt.getRemoved())
+        .setChange(
+            PoolChange.newBuilder()
+                .setChanged(receipt.getChanged())
+                .setWithoutData(receipt.getWithoutData())
+                .setTag(tag))
+        .build();
+  }
+
+  /** An edit that has changed nothing gets no receipt, so that it causes no write. */
+  Receipts after(PoolRequest request, PoolResult result) {
+    PoolChange change = result.getChange();
+    boolean hasEffect =
+        result.getAdded() + result.getRemoved() + change.getChanged() > 0
+            || (result.hasChange() && request.getEdit().getVerb() == PoolEdit.Verb.RESTART);
+    if (!hasEffect || (request.getEditId() == 0 && latest.isEmpty())) {
+      return this;
+    }
+    PoolReceipt receipt =
+        PoolReceipt.newBuilder()
+            .setEditId(request.getEditId())
+            .setAdded(result.getAdded())
+            .setRemoved(result.getRemoved())
+            .setChanged(change.getChanged())
+            .setWithoutData(change.getWithoutData())
+            .build();
+    return new Receipts(Stream.concat(Stream.of(receipt), latest.stream()).limit(MAX).toList());
+  }
+}
