@@ -68,6 +68,7 @@ class Host:
         self.network = self.write("network", "")
         self.commands: dict[str, list[str]] = {}
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        self._link: subprocess.Popen[bytes] | None = None
         shell(f"mount -t tmpfs -o size={disk} disk {self.data}; unshare --net={self.network} true")
         shell(f"ip link add {self.name} up master switch type veth peer name eth0 netns {self.network}")
         self.run("sh", "-ec", f"ip link set lo up; ip link set eth0 up; ip address add {self.ip}/24 dev eth0")
@@ -142,6 +143,16 @@ class Host:
         self.drop("")
         self.run("nft", f"table ip cut {{ chain out {{ type filter hook postrouting priority 0; oif eth0 ip daddr != {SWITCH} drop; }}; }}")
 
+    def slow_link(self, round_trip_ms: float, mbit: float = 100, loss: float = 0) -> None:
+        """Puts such a link between this host and the switch, until repair(). Needs /dev/net/tun."""
+        shell(f"ip link add far-{self.name} up type bridge")
+        program = [sys.executable, str(ROOT / "scripts/hosts/programs/link.py"), "switch", f"far-{self.name}"]
+        # Its priority keeps other work on the machine from passing for distance.
+        self._link = subprocess.Popen(["nice", "-n", "-15", *program, *map(str, (round_trip_ms, mbit, loss))], stdout=subprocess.PIPE)
+        if not (self._link.stdout and self._link.stdout.readline()):
+            sys.exit("This machine can't make a slow link")
+        shell(f"ip link set {self.name} master far-{self.name}")
+
     def power_off(self) -> None:
         self.unplug()
         self.signal_all(signal.SIGKILL)
@@ -155,6 +166,12 @@ class Host:
 
     def repair(self) -> None:
         self.run("nft", "flush ruleset")
+        if self._link:
+            shell(f"ip link set {self.name} master switch")
+            self._link.kill()
+            self._link.communicate()
+            self._link = None
+            shell(f"ip link delete far-{self.name}")
         (self.data / "ballast").unlink(missing_ok=True)
         self.signal_all(signal.SIGCONT)
         self.boot()

@@ -25,6 +25,7 @@ def main() -> None:
     parser.add_argument("--events", nargs="+", metavar="EVENT", help="only these, in this order")
     parser.add_argument("--without", nargs="+", metavar="EVENT", default=[], help="never these")
     parser.add_argument("--patience", type=int, default=4, help="of the voters; 4 suits a busy machine, and init leaves it at 1")
+    parser.add_argument("--defaults", action="store_true", help="the daemons get no more patience or priority than those of users")
     parser.add_argument("--fallbacks", action="store_true", help="the daemons stand in for each other")
     parser.add_argument("--locks", action="store_true", help="also \"consul lock\" and Patroni's client")
     parser.add_argument("--two-hosts", action="store_true", help="instead of three voters; the rules are weaker")
@@ -40,10 +41,10 @@ def main() -> None:
         parser.error("the rules for --locks and --fallbacks need voters, so leave out --two-hosts")
     own_clocks = bool(CLOCK_EVENTS.intersection(options.events) if options.events else CLOCK_EVENTS.difference(options.without))
     store = {"etcd": Etcd(options.current_etcd, options.tls), "consul": Consul()}.get(options.store)
-    setup = Setup(options.patience, not (options.two_hosts or store), store, options.fallbacks, options.locks, own_clocks)
+    setup = Setup(options.patience, not (options.two_hosts or store), store, options.fallbacks, options.locks, own_clocks, options.defaults)
     chance, cluster = random.Random(options.seed), Cluster(setup)
     events = StoreEvents(cluster, chance, store) if store else Events(cluster, chance)
-    by_name = events.by_name | {FIRST_EVENT: cluster.freeze_work}
+    by_name = events.by_name | {FIRST_EVENT: cluster.freeze_work, "load": events.load}
     if unknown := {*(options.events or []), *options.without} - by_name.keys():
         parser.error(f"no event {', '.join(unknown)}; there are: {' '.join(by_name)}")
     begin("go", "javac", "su", "tc", *(["etcd", "etcdctl", "openssl"] if options.store == "etcd" else []), own_clocks=own_clocks)

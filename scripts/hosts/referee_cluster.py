@@ -63,6 +63,7 @@ class Setup(NamedTuple):
     has_fallbacks: bool
     has_locks: bool
     has_own_clocks: bool
+    has_defaults: bool
 
     @property
     def can_split(self) -> bool:
@@ -152,7 +153,10 @@ class Cluster:
 
     def _run_daemon(self, host: RefereeHost) -> None:
         host.has_own_clock = self.setup.has_own_clocks
-        if self.setup.has_voters:
+        # All programs of all hosts share this machine, and a leader that stalls steps down. Linux shares processors between sessions
+        # first, and systemd also gives a daemon one of its own.
+        host.scheduling = ["setsid"] if self.setup.has_defaults else ["nice", "-n", "-5"]
+        if self.setup.has_voters and not self.setup.has_defaults:
             host.set_patience(self.setup.patience)
         if self.setup.has_fallbacks:
             host.set_fallbacks([it.ip for it in self.hosts])
@@ -313,6 +317,22 @@ class Cluster:
         yield
         with self._rules_lock:
             self.rules.steady = {}
+
+    @contextmanager
+    def undisturbed(self) -> Iterator[None]:
+        """Meanwhile the leader must stay, and each holder of an election, an item or a service must go on with its task."""
+
+        def epochs() -> dict[str, object]:
+            tasks = {work: self.holder(work) for work in ("billing", "web", "scheduler", *self.items) if not self._is_blamed(work)}
+            leader = self.hosts[0].get("/rings/default/leader").get("epoch")
+            return {"the leader": leader} | {work: task and task.epoch for work, task in tasks.items()}
+
+        self.pause(Work().lease)  # items may still be moving after the last event
+        before = epochs()
+        with self.without_rests():
+            yield
+        if changed := [name for name, epoch in epochs().items() if before.get(name, epoch) != epoch]:
+            raise BrokenPromise("no host has failed, but these have a new epoch: " + ", ".join(changed))
 
     def repair(self) -> None:
         for host in [*(self.setup.store.members if self.setup.store else []), *self.hosts]:

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from load import LOCK_PATHS, PATHS, long_list, run_load
 from network import PROGRAM, ROOT
 from referee_cluster import BALLAST, DAY, LOCK_WORKS, BrokenPromise, Cluster, Items, say
 from referee_host import CROWD, PROGRAMS, RefereeHost
@@ -22,6 +23,7 @@ MAX_JOBS = 10_000
 MAX_VALUE = 512 << 10
 MAX_SMALL_KEYS = 2_500  # more than fit beside six of the largest values
 LOG_RECORD_HEAD = 16
+LOAD_SECONDS = 600
 LAST_WITHOUT_STRONG_LOCKS = "9f43d5e8"
 CLOCK_EVENTS = {"clock-ahead", "clock-behind"}
 # These lie in the first third of a round. So most others meet full tables, and half an hour has all faults of disks and clocks.
@@ -55,6 +57,9 @@ class Events:
             "kill": lambda: self._during(self._kill),
             "freeze": lambda: self._during(self._freeze),
             "cut": lambda: self._during(self._cut),
+            "long-link": self.long_link,
+            "thin-link": self.thin_link,
+            "lossy-link": self.lossy_link,
             "lose-host": self.lose_host,
             "blackout": self.blackout,
             "kill-holders": self.kill_holders,
@@ -98,6 +103,51 @@ class Events:
     def lose_host(self) -> None:
         self._power_off(self._victim())
         self._cluster.await_work()
+
+    def long_link(self) -> None:
+        host, round_trip = self._victim(), self._chance.choice([280, 600])
+        say(f"  moves {host.name} {round_trip} ms away")
+        self._cluster.split()
+        host.slow_link(round_trip)
+        self._cluster.wait_out(lambda: "" if "memberlist.ping_interval" in str(host.get("/health")) else "no warning names the distance")
+        self._cluster.await_work()
+
+    def thin_link(self) -> None:
+        """A long list must be stored at the first attempt."""
+        cluster, host = self._cluster, self._victim()
+        pool = next(iter(cluster.full_pools), f"{BALLAST}-thin")
+        with cluster.undisturbed():
+            for each in cluster.hosts:
+                each.slow_link(15, mbit=3)
+            began = time.monotonic()
+            status, answer = host.request("PUT", f"/pools/{pool}", long_list(MAX_POOL_ITEMS), timeout=180)
+            if status != 200 or answer["added"] + answer["changed"] != MAX_POOL_ITEMS:
+                raise BrokenPromise(f"over 3 Mbit/s, {host.name} answers a list with {status}: {answer}")
+            say(f"  {host.name} has stored a list in {time.monotonic() - began:.0f} s")
+        if pool not in cluster.full_pools:
+            self._is_accepted(host, "DELETE", f"/pools/{pool}")
+
+    def lossy_link(self) -> None:
+        host = self._victim()
+        say(f"  gives {host.name} a link with 80 ms and 2 % loss")
+        self._cluster.split()
+        host.slow_link(80, loss=0.02)
+        self._cluster.edit(host, draw_items(self._chance))
+        self._cluster.await_work()
+
+    def load(self) -> None:
+        """No seed draws this, because it takes long, and needs an idle machine."""
+        cluster = self._cluster
+        if not self._filled:
+            self.fill()
+            cluster.recover()
+        with cluster.undisturbed():
+            say(f"  reads and writes for {LOAD_SECONDS} s")
+            paths = PATHS + LOCK_PATHS if cluster.setup.has_locks else PATHS
+            answers = run_load([it.send for it in cluster.hosts], cluster.full_pools, paths, LOAD_SECONDS)
+            say(f"  has got {dict(answers)}")
+        if any(status not in ("200", "503") for _, status in answers) or not (answers["GET", "200"] and answers["PUT", "200"]):
+            raise BrokenPromise("each request must succeed or get 503, and both readers and writers must succeed")
 
     def blackout(self) -> None:
         say("  cuts the power of all hosts")
@@ -364,7 +414,7 @@ class Events:
         count = MAX_POOL_ITEMS
         while count > 100:
             pool = f"{BALLAST}-{next(self._pool_numbers)}"
-            if self._is_accepted(host, "PUT", f"/pools/{pool}", {"items": [{"name": str(it), "data": os.urandom(190).hex()} for it in range(count)]}):
+            if self._is_accepted(host, "PUT", f"/pools/{pool}", long_list(count)):
                 cluster.full_pools[pool] = count
             else:
                 count //= 3

@@ -59,6 +59,7 @@ class RefereeHost(Host):
         self.config = self.folder / "ring-daemon.yaml"
         self.launcher = PROGRAM
         self.has_own_clock = False
+        self.scheduling: list[str] = []  # a command before that of the daemon
         self.starts_workers = True
         self._options: list[str] = []
         self._stopped: set[subprocess.Popen[bytes]] = set()  # by the referee
@@ -74,10 +75,9 @@ class RefereeHost(Host):
         return ["env", f"RING_DAEMON_TOKEN_FILE={self.folder}/{role}.token", f"REFEREE_FOLDER={FOLDER}", f"REFEREE_HOST={self.name}"]
 
     def run_daemon(self) -> None:
-        """With a higher priority, because all programs of all hosts start at once after a blackout, and a leader that stalls steps down."""
         with open(self.folder / "daemon.log", "a") as log:
             log.write(THIS_BUILD if self.launcher == PROGRAM else OLDER_RELEASE)
-        env = ["nice", "-n", "-5", *(self.own_clock() if self.has_own_clock else ["env"])]
+        env = [*self.scheduling, *(self.own_clock() if self.has_own_clock else ["env"])]
         self.start("daemon", *env, f"RUNTIME_DIRECTORY={self.folder}", self.launcher, "run", f"--config.file={self.config}", *self._options)
 
     def run_program(self, name: str, command: list[str]) -> None:
@@ -155,24 +155,26 @@ class RefereeHost(Host):
             print("$ ring-daemon", *words, f"\n{done.stdout}exit code {done.returncode}", file=log)
         return done
 
-    def request(self, method: str, path: str, body: object = None, timeout: float = 5, prefix: str = "/api/v1") -> tuple[int, Any]:
-        """Asks the API as an operator. Returns status and JSON, or the text of an error; the status is 0 without an answer."""
+    def send(self, method: str, path: str, body: bytes | None, timeout: float = 120) -> http.client.HTTPResponse:
+        """Asks as an operator. The connection ends when the response is closed."""
         connection = http.client.HTTPConnection("127.0.0.1", 7980)
-        connection.sock = self._inside.submit(socket.socket).result()
-        try:
+        with self._inside.submit(socket.socket).result() as connection.sock:
             headers = {"Authorization": "Bearer " + (self.folder / "operator.token").read_text().strip(), "Content-Type": "application/json"}
             connection.sock.settimeout(timeout)
             connection.sock.connect(("127.0.0.1", 7980))
-            connection.request(method, prefix + path, None if body is None else json.dumps(body), headers)
-            answer = connection.getresponse()
-            text = answer.read()
-            if text and "json" in answer.getheader("Content-Type", ""):
-                return answer.status, json.loads(text)
-            return answer.status, text.decode(errors="replace") if answer.status == 500 else {}
+            connection.request(method, path, body, headers)
+            return connection.getresponse()
+
+    def request(self, method: str, path: str, body: object = None, timeout: float = 5, prefix: str = "/api/v1") -> tuple[int, Any]:
+        """Asks the API. Returns status and JSON, or the text of an error; the status is 0 without an answer."""
+        try:
+            with self.send(method, prefix + path, None if body is None else json.dumps(body).encode(), timeout) as answer:
+                text = answer.read()
         except (OSError, http.client.HTTPException):
             return 0, {}
-        finally:
-            connection.close()
+        if text and "json" in answer.getheader("Content-Type", ""):
+            return answer.status, json.loads(text)
+        return answer.status, text.decode(errors="replace") if answer.status == 500 else {}
 
     def get(self, path: str) -> Any:
         """The JSON of a successful answer, or an empty object."""
