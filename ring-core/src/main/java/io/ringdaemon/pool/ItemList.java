@@ -38,7 +38,7 @@ final class ItemList {
   private volatile @Nullable List<String> pieceIds;
   private volatile int bytes; // 0 until it is needed
   private volatile String tag = ""; // empty until it is needed
-  private @Nullable Trial trial; // confined to the loop
+  private volatile @Nullable Trial trial;
 
   private record Trial(PoolEdit edit, ItemList result) {}
 
@@ -144,8 +144,9 @@ final class ItemList {
       trial = null;
       return last.result;
     }
-    trial = new Trial(edit, new ItemList(Lists.edited(data, edit.getVerb(), of(edit).data)));
-    return trial.result;
+    ItemList result = new ItemList(Lists.edited(data, edit.getVerb(), of(edit).data));
+    trial = new Trial(edit, result);
+    return result;
   }
 
   /** The answer to an edit that has made {@code next} of this list. */

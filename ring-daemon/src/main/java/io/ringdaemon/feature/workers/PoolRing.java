@@ -303,14 +303,11 @@ public final class PoolRing {
   /** They would keep a replaced list in memory until the next reader comes. */
   @SuppressWarnings("ReferenceEquality")
   private void dropOutdatedViews() {
-    Views last = views;
     PoolTable table = member.table();
-    if (last.table != table) {
-      views =
-          new Views(
-              PoolTable.EMPTY,
-              last.pools.stream().filter(view -> view.pool() == table.pool(view.name())).toList());
-    }
+    views =
+        new Views(
+            PoolTable.EMPTY,
+            views.pools.stream().filter(view -> view.pool() == table.pool(view.name())).toList());
   }
 
   public Optional<PoolView> find(String name) {

@@ -313,7 +313,8 @@ class DamagedFilesTest {
     start();
     TableFile<PoolTable> file = pools();
     Path obstacle = Files.createDirectories(folder.resolve("r.pools.replaced.tmp/in-the-way"));
-    file.keepReplaced(file.atStart().orElseThrow().table());
+    Copy<PoolTable> saved = file.atStart().orElseThrow();
+    file.keepReplaced(saved.table());
     Supplier<Boolean> overwrite =
         () ->
             CompletableFuture.supplyAsync(() -> file.flush(new Copy<>(PoolTable.EMPTY, true)), loop)
@@ -322,9 +323,10 @@ class DamagedFilesTest {
                 .join();
 
     assertThat(overwrite.get()).isFalse();
-    assertThat(pools().atStart()).isEqualTo(file.atStart());
+    assertThat(pools().atStart()).contains(saved);
     Files.delete(obstacle);
     assertThat(overwrite.get()).isTrue();
+    assertThat(file.atStart()).as("the replaced table in memory").isEmpty();
     assertThat(warnings()).containsExactly("r.pools.replaced");
     assertThat(folder.resolve("r.pools.replaced")).binaryContent().endsWith(content("r.pools"));
   }

@@ -88,6 +88,7 @@ public final class LonePools {
         member,
         false,
         List.of(file),
+        List.of(),
         new CrashedClients(false, folder.resolve("ring-daemon-test.sock"), (pause, task) -> {}),
         () -> LABEL);
   }

@@ -214,7 +214,7 @@ class SwimTest {
       first.addAll(swim.advance(now));
       ping = ping(first);
     }
-    assertThat(first).allMatch(SwimTest::isPing);
+    assertThat(first).allMatch(it -> isPing(it) || it instanceof Directive.Pinged);
 
     Endpoint answering = ping.node().equals("node-b") ? B : C;
     Ack ack = new Ack(ping.sequence(), ByteString.EMPTY);

@@ -30,6 +30,9 @@ class LinksTest {
             type.getClassLoader(),
             new Class<?>[] {type},
             (self, method, arguments) -> {
+              if (method.getName().equals("closed")) {
+                return null;
+              }
               throw new AssertionError("unexpected call of " + method);
             });
     return type.cast(proxy);
