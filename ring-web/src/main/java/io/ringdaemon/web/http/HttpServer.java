@@ -139,13 +139,11 @@ public final class HttpServer {
         .addListener(
             closed -> {
               shared.connections().forEach(it -> it.pipeline().fireUserEventTriggered(Event.STOP));
-              group.schedule(
-                  () -> {
-                    shared.connections().close();
-                  },
-                  limits.grace().toMillis(),
-                  TimeUnit.MILLISECONDS);
-              shared.connections().newCloseFuture().addListener(done -> end());
+              CompletableFuture<Boolean> finished = new CompletableFuture<>();
+              shared.connections().newCloseFuture().addListener(done -> finished.complete(true));
+              finished
+                  .completeOnTimeout(false, limits.grace().toMillis(), TimeUnit.MILLISECONDS)
+                  .thenRun(this::end);
             });
     return stopped;
   }
@@ -158,7 +156,11 @@ public final class HttpServer {
     shared.connections().forEach(it -> it.pipeline().fireUserEventTriggered(Event.END_STREAMS));
   }
 
+  /**
+   * Called once, as the last step, because an event loop that has ended refuses all further work.
+   */
   private void end() {
+    shared.connections().forEach(Channel::close);
     handshakes.shutdown();
     group
         .shutdownGracefully(0, limits.grace().toMillis(), TimeUnit.MILLISECONDS)
