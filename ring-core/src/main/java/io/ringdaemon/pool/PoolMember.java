@@ -38,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -225,10 +226,13 @@ public final class PoolMember {
 
   private void onTable() {
     PoolTable value = keeper.store().local();
-    incomplete = keeper.store().incomplete();
+    Set<String> lacking = keeper.store().incomplete();
+    // Other threads must find a pool either here or in the table.
+    incomplete = Stream.concat(incomplete.stream(), lacking.stream()).collect(Collectors.toSet());
     seeEdits(() -> value);
     PoolTable before = table;
     table = value;
+    incomplete = lacking;
     // With voters, even an empty table is stored, so a voter without one is known to have lost its
     // disk.
     if (!value.entries().isEmpty() || member.majority().isPresent()) {

@@ -22,6 +22,7 @@ import io.ringdaemon.table.internal.log.TableFormat;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.health.Wording;
+import io.ringdaemon.web.http.HttpProblem;
 import java.lang.System.Logger.Level;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -314,8 +315,22 @@ public final class PoolRing {
     return pools().stream().filter(pool -> pool.name().equals(name)).findFirst();
   }
 
+  /**
+   * A large pool's entry can arrive before its list. Until that has, the pool must not look
+   * removed.
+   */
   public PoolView named(String name) {
-    return find(name).orElseThrow(() -> kind.notFound(Printable.text(name, 128, '?')));
+    boolean wasIncomplete = member.incomplete().contains(name);
+    return find(name)
+        .orElseThrow(
+            () ->
+                wasIncomplete || member.incomplete().contains(name)
+                    ? new HttpProblem(
+                            503,
+                            "The list of the pool %s hasn't reached this daemon yet. If that lasts, see \"ring-daemon status\"."
+                                .formatted(name))
+                        .withHeader("Retry-After", "1")
+                    : kind.notFound(Printable.text(name, 128, '?')));
   }
 
   public CompletionStage<Void> stop() {
