@@ -99,6 +99,7 @@ public final class PoolLimits {
     return bytes(text) <= MAX_DATA_BYTES && fitsEnvironment(text);
   }
 
+  /** An environment variable can't hold the character NUL. */
   static boolean fitsEnvironment(String text) {
     return text.indexOf(0) < 0;
   }

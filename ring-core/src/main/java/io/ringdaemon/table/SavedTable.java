@@ -56,7 +56,8 @@ public final class SavedTable<V extends EntryMap<?, V>> {
     } else {
       restore(confirmed);
     }
-    boolean mayBeKept = hasVoters && confirmed.complete(); // by onFounded
+    // onFounded only keeps the complete copy of a ring with voters. Any other is freed here.
+    boolean mayBeKept = hasVoters && confirmed.complete();
     if (!mayBeKept) {
       confirmed = new Copy<>(key.codec().empty(), confirmed.complete());
     }

@@ -94,8 +94,7 @@ public final class TableFile<V extends EntryMap<?, V>> implements TableDisk<V>, 
 
   private Content<V> contentOf(Copy<V> copy) {
     if (atStart.isPresent()) {
-      // The parts of a table are made in one task of the loop, and the others may have yet to read
-      // it.
+      // Not at once: the task that opens the table may still read this copy.
       world.loop().execute(() -> atStart = Optional.empty());
     }
     return new Content<>(copy, head);

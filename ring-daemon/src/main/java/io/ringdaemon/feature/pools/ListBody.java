@@ -111,8 +111,8 @@ record ListBody(PoolEdit edit, Optional<String> ifMatch) {
               throw new HttpProblem(422, why).ofType("pool-full");
             });
     PoolEdit.Builder edit = PoolEdit.newBuilder().addAllItems(items.keySet());
-    if (!items.values().stream()
-        .allMatch(String::isEmpty)) { // as bytes, because strings can take twice the memory
+    if (!items.values().stream().allMatch(String::isEmpty)) {
+      // The data is added as bytes, because strings can take twice the memory.
       items.values().forEach(data -> edit.addDataBytes(ByteString.copyFromUtf8(data)));
     }
     return edit;
