@@ -15,9 +15,10 @@ from typing import Any
 
 from ._daemon import _Daemon
 from ._errors import _describe
-from ._forks import _after_forks
+from ._forks import _after_forks, _Process
 from ._passwords import _masked
 
+_MAX_REOPENINGS = 3  # of a socket during whose opening the process has forked
 _MIN_STEP_TIMEOUT = 0.25  # seconds; a name's second address may be the one that works, after the first has used up the time
 
 
@@ -104,10 +105,17 @@ class _Connection:
     def _connect(self, secured: bool, timeout: Callable[[], float]) -> None:
         daemon = self._daemon
         daemon.upgraded = False  # unless the handshake works: the daemon may have been restarted without TLS
-        self._socket = socket.create_connection((daemon.host, daemon.port), timeout())
-        self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        if secured:
-            self._socket = daemon.tls().wrap_socket(self._socket, server_hostname=daemon.host, do_handshake_on_connect=False)
+        for attempt in range(_MAX_REOPENINGS + 1):
+            process = _Process()
+            self._socket = socket.create_connection((daemon.host, daemon.port), timeout())
+            self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            if secured:
+                self._socket = daemon.tls().wrap_socket(self._socket, server_hostname=daemon.host, do_handshake_on_connect=False)
+            if not process.has_forked() or attempt == _MAX_REOPENINGS:
+                break
+            # That child may have a copy that _after_fork couldn't know. It would hide this process's death from the daemon.
+            self._shut_down()
+            self.close()
         if self.aborted:
             raise ConnectionAbortedError("the client is closed")
         if isinstance(self._socket, ssl.SSLSocket):
@@ -136,6 +144,10 @@ class _Connection:
     def abort(self) -> None:
         """Ends the current request at once, and refuses later ones."""
         self.aborted = True
+        self._shut_down()
+
+    def _shut_down(self) -> None:
+        """Ends the connection for all threads and processes that have it."""
         current = self._socket
         if current:
             # SSLSocket's method would disturb the thread that reads. gevent may have replaced socket.socket since this one was made.

@@ -17,7 +17,7 @@ import weakref
 from collections.abc import Callable
 from typing import Any, Protocol
 
-_fork_mark = object()  # replaced before each fork
+_fork_mark = object()  # replaced before and after each fork, because other threads run in between
 _is_forking = False  # true while a child runs its hooks
 _child_hooks: weakref.WeakKeyDictionary[object, str] = weakref.WeakKeyDictionary()  # names of methods, in the order of registration
 _parent_hooks: weakref.WeakKeyDictionary[object, str] = weakref.WeakKeyDictionary()
@@ -143,7 +143,7 @@ def _gunicorn_functions() -> list[str]:
     return [frame.f_code.co_name for frame, _ in stack if frame.f_globals.get("__name__", "").startswith("gunicorn.")]
 
 
-def _before_fork() -> None:
+def _mark_fork() -> None:
     global _fork_mark
     _fork_mark = object()
 
@@ -153,6 +153,11 @@ def _run_hooks(hooks: weakref.WeakKeyDictionary[object, str]) -> None:
         owner = reference()
         if owner is not None:
             getattr(owner, hooks[owner])()
+
+
+def _in_parent() -> None:
+    _mark_fork()
+    _run_hooks(_parent_hooks)
 
 
 def _in_child() -> None:
@@ -166,4 +171,4 @@ def _in_child() -> None:
 
 
 if hasattr(os, "register_at_fork"):  # Windows has no fork
-    os.register_at_fork(before=_before_fork, after_in_parent=lambda: _run_hooks(_parent_hooks), after_in_child=_in_child)
+    os.register_at_fork(before=_mark_fork, after_in_parent=_in_parent, after_in_child=_in_child)

@@ -957,6 +957,22 @@ with me:
 print("ended")
 """
 
+FORKING_WHILE_CONNECTING = """
+import os, socket, sys, ringdaemon
+connect = socket.create_connection
+def connect_and_fork(*arguments):
+    socket.create_connection = connect
+    opened = connect(*arguments)
+    if not os.fork():
+        sys.stdin.read()
+        os._exit(0)
+    return opened
+socket.create_connection = connect_and_fork
+ringdaemon.register("cache", id="a")
+print("registered", flush=True)
+os._exit(0)
+"""
+
 FORKING_ON_CHANGE = """
 import os, threading, ringdaemon
 forked = threading.Event()
@@ -985,6 +1001,7 @@ class Forking(HttpCase):
     def test_a_child_follows_the_ring_but_has_no_part_in_the_registration(self) -> None:
         with self.program(FORKING) as (input, output):
             self.assertEqual(output.readline(), "ready\n")
+            until(lambda: any("wait=" in one.path for one in self.daemon.sent("PUT")))  # the parent opens no further connection
             of_parent = set(self.daemon.connections)
             self.assertGreaterEqual(len(of_parent), 3)
             print(file=input, flush=True)
@@ -997,6 +1014,11 @@ class Forking(HttpCase):
             input.close()
             self.assertEqual(output.read(), "ended\n")
         self.assertEqual((len(self.daemon.sent("PUT")), self.daemon.sent("DELETE")), (renewals, []))
+
+    def test_a_child_keeps_no_connection_open_that_its_parent_was_opening(self) -> None:
+        with self.program(FORKING_WHILE_CONNECTING) as (_, output):
+            self.assertEqual(output.readline(), "registered\n")
+            until(lambda: not self.daemon.connections)
 
     def test_on_change_is_not_called_in_a_child_that_it_has_forked(self) -> None:
         self.daemon.refuse = lambda _: STARTING

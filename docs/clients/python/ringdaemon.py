@@ -152,7 +152,7 @@ class _WaitLog:
 # With gevent, threads are greenlets, and those survive a fork. So the library's greenlets, and all that these start, are never resumed
 # in a child. They aren't killed, because their `finally` blocks would act for the parent, for example on its database connection.
 
-_fork_mark = object()  # replaced before each fork
+_fork_mark = object()  # replaced before and after each fork, because other threads run in between
 _is_forking = False  # true while a child runs its hooks
 _child_hooks: weakref.WeakKeyDictionary[object, str] = weakref.WeakKeyDictionary()  # names of methods, in the order of registration
 _parent_hooks: weakref.WeakKeyDictionary[object, str] = weakref.WeakKeyDictionary()
@@ -278,7 +278,7 @@ def _gunicorn_functions() -> list[str]:
     return [frame.f_code.co_name for frame, _ in stack if frame.f_globals.get("__name__", "").startswith("gunicorn.")]
 
 
-def _before_fork() -> None:
+def _mark_fork() -> None:
     global _fork_mark
     _fork_mark = object()
 
@@ -288,6 +288,11 @@ def _run_hooks(hooks: weakref.WeakKeyDictionary[object, str]) -> None:
         owner = reference()
         if owner is not None:
             getattr(owner, hooks[owner])()
+
+
+def _in_parent() -> None:
+    _mark_fork()
+    _run_hooks(_parent_hooks)
 
 
 def _in_child() -> None:
@@ -301,7 +306,7 @@ def _in_child() -> None:
 
 
 if hasattr(os, "register_at_fork"):  # Windows has no fork
-    os.register_at_fork(before=_before_fork, after_in_parent=lambda: _run_hooks(_parent_hooks), after_in_child=_in_child)
+    os.register_at_fork(before=_mark_fork, after_in_parent=_in_parent, after_in_child=_in_child)
 
 
 # ---- Event loops: the caller's, the library's own, and waiting without blocking one.
@@ -882,6 +887,7 @@ def _naming(file: str) -> Iterator[None]:
 
 # ---- HTTP requests to a daemon.
 
+_MAX_REOPENINGS = 3  # of a socket during whose opening the process has forked
 _MIN_STEP_TIMEOUT = 0.25  # seconds; a name's second address may be the one that works, after the first has used up the time
 
 
@@ -968,10 +974,17 @@ class _Connection:
     def _connect(self, secured: bool, timeout: Callable[[], float]) -> None:
         daemon = self._daemon
         daemon.upgraded = False  # unless the handshake works: the daemon may have been restarted without TLS
-        self._socket = socket.create_connection((daemon.host, daemon.port), timeout())
-        self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        if secured:
-            self._socket = daemon.tls().wrap_socket(self._socket, server_hostname=daemon.host, do_handshake_on_connect=False)
+        for attempt in range(_MAX_REOPENINGS + 1):
+            process = _Process()
+            self._socket = socket.create_connection((daemon.host, daemon.port), timeout())
+            self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            if secured:
+                self._socket = daemon.tls().wrap_socket(self._socket, server_hostname=daemon.host, do_handshake_on_connect=False)
+            if not process.has_forked() or attempt == _MAX_REOPENINGS:
+                break
+            # That child may have a copy that _after_fork couldn't know. It would hide this process's death from the daemon.
+            self._shut_down()
+            self.close()
         if self.aborted:
             raise ConnectionAbortedError("the client is closed")
         if isinstance(self._socket, ssl.SSLSocket):
@@ -1000,6 +1013,10 @@ class _Connection:
     def abort(self) -> None:
         """Ends the current request at once, and refuses later ones."""
         self.aborted = True
+        self._shut_down()
+
+    def _shut_down(self) -> None:
+        """Ends the connection for all threads and processes that have it."""
         current = self._socket
         if current:
             # SSLSocket's method would disturb the thread that reads. gevent may have replaced socket.socket since this one was made.
