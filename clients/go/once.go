@@ -244,10 +244,11 @@ func (r *jobRun) giveBack(ctx context.Context, cause error) {
 	if !r.mayHaveTurn {
 		return
 	}
-	reason := runReason(cmp.Or(cause, errors.New("the answer to its request was lost")))
+	reason := "the call ended before its function began"
 	_, err := r.post(context.WithoutCancel(ctx), giveBackTimeout, "end", url.Values{"unstarted": {"true"}, "stopped": {"true"}, "reason": {reason}})
 	if err == nil {
-		r.log.Warn("ringdaemon: the job gives its turn back, and doesn't run unless a process asks again", "reason", reason)
+		r.log.Warn("ringdaemon: the job gives its turn back, and doesn't run unless a process asks again",
+			"reason", cmp.Or(cause, errors.New("the answer to its request was lost")))
 	} else if r.epoch != 0 { // otherwise it probably had no turn
 		r.log.Error("ringdaemon: the job hasn't started, and its turn can't be given back", "error", err)
 	}
@@ -297,4 +298,16 @@ func (r *jobRun) end(ctx context.Context, failure error) {
 	}
 }
 
-func runReason(failure error) string { return fmt.Sprintf("%.*s", maxRunReason, reasonOf(failure)) }
+// runReason names only the type of an error, because everybody may read it. The text can have secrets.
+func runReason(failure error) string {
+	name := fmt.Sprintf("%T", failure)
+	switch name {
+	case "*fmt.wrapError":
+		return runReason(errors.Unwrap(failure))
+	case "*errors.errorString", "<nil>":
+		return "error"
+	case "*ringdaemon.panicError":
+		return "panic"
+	}
+	return fmt.Sprintf("%.*s", maxRunReason, name)
+}

@@ -64,7 +64,7 @@ func TestAPanicIsAFailedRunAndALostReportIsLogged(t *testing.T) {
 	result := s.once(func(context.Context) error { panic(strings.Repeat("é", 200)) })
 	next(t, s.renewals).reply(200, `{"epoch": 7}`)
 	end, ended := verb(t, "end", s.others)
-	expect(t, ended.Get("exit_code")+" "+ended.Get("reason"), "1 panic: "+strings.Repeat("é", 113))
+	expect(t, ended.Get("exit_code")+" "+ended.Get("reason"), "1 panic")
 	expect(t, []bool{strings.Contains(ended.Get("stderr"), "once_test.go"), len(ended.Get("stderr")) <= 2048}, "[true true]")
 	end.refuse(404, "not-found")
 	expect(t, []any{strings.HasPrefix(next(t, result), "true panic: "), logs.count("can't report the end")}, "[true 1]")

@@ -19,7 +19,7 @@ from ._calls import _Call, _Function
 from ._checks import _check_seconds, _checked_job, _JobCall
 from ._connection import _Connection, _RequestError
 from ._daemon import _Daemon, _daemon_wait
-from ._errors import JobError, _describe, _logger, _WaitLog
+from ._errors import JobError, _logger, _WaitLog
 from ._forks import _Process, _spawn
 from ._item import _lease_clock
 from ._loops import _BoolOrAwaitable, _MustAwait, _running_loop, _start_thread
@@ -278,4 +278,5 @@ def _time_since(start: float) -> str:
 
 
 def _run_reason(failure: BaseException) -> str:
-    return " ".join(_describe(failure).split())[:120]
+    """Everybody may read it, so it has only the type. The text can have secrets."""
+    return type(failure).__name__[:120]

@@ -205,7 +205,7 @@ class Once(HttpCase):
         self.assertRaisesRegex(OSError, "disk", ringdaemon.once, "report", fail, every=3600)
         begin, end = self.queries("begin")[2], self.queries("end")[-1]
         self.assertEqual((begin["every"], begin["polling"]), ("3600000ms", "true"))
-        self.assertEqual((end["holder"], end["exit_code"], end["reason"]), (begin["holder"], "1", "OSError: disk full"))
+        self.assertEqual((end["holder"], end["exit_code"], end["reason"]), (begin["holder"], "1", "OSError"))
         self.assertIn("in fail", end["stderr"])
         self.assertGreater(len(self.queries("end")), 1)
 

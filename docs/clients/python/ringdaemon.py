@@ -1970,7 +1970,8 @@ def _time_since(start: float) -> str:
 
 
 def _run_reason(failure: BaseException) -> str:
-    return " ".join(_describe(failure).split())[:120]
+    """Everybody may read it, so it has only the type. The text can have secrets."""
+    return type(failure).__name__[:120]
 
 
 # ---- Jobs without daemons, for unit tests.

@@ -273,7 +273,10 @@ final class JobTurn implements Once.Turn {
     }
   }
 
-  /** A Java stack trace begins with what matters most. */
+  /**
+   * Everybody may read the reason, so it has only the type. Operators also get the beginning of the
+   * stack trace.
+   */
   private static String describe(Throwable failure) {
     StringWriter trace = new StringWriter();
     failure.printStackTrace(new PrintWriter(trace));
@@ -281,7 +284,7 @@ final class JobTurn implements Once.Turn {
     // Each other character would take up to nine in the request.
     String encoded = PercentEncoding.encode(head.replaceAll("[^\\p{ASCII}]", "?"));
     return "&exit_code=1&reason="
-        + PercentEncoding.encode(Printable.text(failure.toString(), MAX_REASON, ' '))
+        + PercentEncoding.encode(Printable.text(failure.getClass().getName(), MAX_REASON, ' '))
         + "&stderr="
         + encoded;
   }

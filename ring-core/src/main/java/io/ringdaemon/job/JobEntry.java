@@ -1,5 +1,6 @@
 package io.ringdaemon.job;
 
+import io.ringdaemon.job.internal.RunReasons;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.proto.Job;
@@ -91,4 +92,7 @@ public record JobEntry(Job job) implements EntryMap.Entry<JobEntry> {
                 + job.getSkipsCount()
                 + 2 * job.getUndeliveredCount());
   }
+
+/** Readers see this on the page of a key. */
+@Override public String toString() { return "JobEntry[job=" + RunReasons.masked(job) + "]"; }
 }

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.jobs;
 
+import io.ringdaemon.job.internal.RunReasons;
 import io.ringdaemon.daemon.work.GuardWatch;
 import io.ringdaemon.job.DaylightSaving;
 import io.ringdaemon.job.JobRules;
@@ -46,7 +47,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
   private static final Pattern DAYS = Pattern.compile("(\\d{1,3})d");
   private static final Pattern UNIQUE_NAME = Pattern.compile("[!-~]{1,64}");
   private static final String YEAR = "8784h";
-  private static final int MAX_REASON = 120;
+  
   private static final int MAX_APPLICATION = 64;
 
   /** A number of ten digits is a time of this century in seconds, and one of 1970 otherwise. */
@@ -170,7 +171,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
         Json.time(Instant.ofEpochMilli(run.getBegan())),
         timeOrNull(run.getEnded()),
         run.hasExitCode() ? run.getExitCode() : null,
-        Json.orNull(run.getReason()),
+        Json.orNull(RunReasons.masked(run.getReason())),
         timeOrNull(run.getDue()),
         Json.orNull(run.getApplication()),
         run.getUnstarted(),
@@ -331,7 +332,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
     JobRun.Builder run =
         result
             .getRunBuilder()
-            .setReason(Printable.text(request.query().text("reason"), MAX_REASON, '?'));
+            .setReason(RunReasons.of(request.query().text("reason")));
     request
         .query()
         .first("exit_code")

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.daemon.hooks.EventHooks;
 import io.ringdaemon.job.JobStatus;
+import io.ringdaemon.job.internal.RunReasons;
 import io.ringdaemon.proto.JobEvent;
 import io.ringdaemon.proto.JobRun;
 import java.time.Instant;
@@ -72,7 +73,7 @@ final class JobEvents {
         .setKind(kind.word())
         .setStatus(status.word())
         .setRun(run.hasExitCode() ? kept.setExitCode(run.getExitCode()) : kept)
-        .setReason(status.reason(job.job(), job.now()).orElse(run.getReason()))
+        .setReason(status.reason(job.job(), job.now()).orElse(RunReasons.masked(run.getReason())))
         .setTime(job.now())
         .build();
   }
@@ -84,6 +85,7 @@ final class JobEvents {
 
   static EventHooks.Event described(JobView job, JobEvent event) {
     JobRun run = event.getRun();
+    String reason = RunReasons.masked(event.getReason());
     String exitCode = run.hasExitCode() ? Integer.toString(run.getExitCode()) : "";
     String text =
         "Job %s: %s. Last run: %s on %s%s. %s"
@@ -93,7 +95,7 @@ final class JobEvents {
                 JobView.word(run.getState()),
                 run.getNode(),
                 exitCode.isEmpty() ? "" : ", exit code " + exitCode,
-                event.getReason())
+                reason)
             .strip();
     String ring = job.ring().name();
     return new EventHooks.Event(
@@ -108,7 +110,7 @@ final class JobEvents {
             "JOB_HOST", run.getNode(),
             "JOB_EPOCH", Long.toString(run.getEpoch()),
             "JOB_EXIT_CODE", exitCode,
-            "JOB_REASON", event.getReason(),
+            "JOB_REASON", reason,
             "JOB_TEXT", text,
             "RING", ring),
         JSON.createObjectNode()
@@ -120,7 +122,7 @@ final class JobEvents {
             .put("host", run.getNode())
             .put("epoch", run.getEpoch())
             .put("exitCode", run.hasExitCode() ? Integer.valueOf(run.getExitCode()) : null)
-            .put("reason", event.getReason())
+            .put("reason", reason)
             .put("text", text)
             .put("time", Instant.ofEpochMilli(event.getTime()).toString()));
   }

@@ -1,6 +1,7 @@
 package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.job.JobStatus;
+import io.ringdaemon.job.internal.RunReasons;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.proto.JobSkip;
@@ -206,7 +207,8 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
     return (code
             + (run.getReason().isEmpty()
                 ? ""
-                : Wording.stop(Wording.capital(Wording.sentence(run.getReason()))))
+                : Wording.stop(
+                    Wording.capital(Wording.sentence(RunReasons.masked(run.getReason())))))
             + (run.getUnrenewed() && !run.getOverlapped()
                 ? " It counted as lost for a while."
                 : ""))
