@@ -14,6 +14,8 @@ import io.ringdaemon.proto.JobList;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.internal.TableAges;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.LongStream;
 
@@ -42,6 +44,11 @@ public final class JobCodec implements Codec<JobTable> {
   @Override
   public Quota quota() {
     return Quota.TABLES;
+  }
+
+  @Override
+  public Duration minTombstoneAge(String key) {
+    return TableAges.TOMBSTONES;
   }
 
   @Override

@@ -413,7 +413,8 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
    */
   Job nextVersion(JobTable table, Job job, long floor, long term) {
     Job before = table.job(job.getName());
-    int runs = table.entries().size() <= MAX_JOBS / MAX_RUNS ? MAX_RUNS : MIN_RUNS;
+    int runs =
+        table.entries().size() - table.tombstones() <= MAX_JOBS / MAX_RUNS ? MAX_RUNS : MIN_RUNS;
     long version =
         versions.next(
             job.getName(), Math.max(before.getIndex(), floor), world.now().toEpochMilli());

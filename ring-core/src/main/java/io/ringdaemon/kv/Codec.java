@@ -1,5 +1,6 @@
 package io.ringdaemon.kv;
 
+import java.time.Duration;
 import java.util.Optional;
 
 /** Encodes and decodes one type of value. Stateless; any thread. */
@@ -35,6 +36,11 @@ public interface Codec<V extends Mergeable<V>> {
   /** The limits that gossip applies to such values. */
   default Quota quota() {
     return Quota.CLUSTER;
+  }
+
+  /** How long gossip keeps the tombstones of this key, even if its configuration says less. */
+  default Duration minTombstoneAge(String key) {
+    return Duration.ZERO;
   }
 
   /** How many entries of a value gossip accepts from peers, apart from tombstones. */

@@ -17,6 +17,8 @@ import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.internal.TableAges;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -62,6 +64,14 @@ public final class PoolCodec implements Codec<PoolTable> {
   @Override
   public Quota quota() {
     return Quota.TABLES;
+  }
+
+  /** Pieces and elections that return need no tombstone, because the leader removes unused ones. */
+  @Override
+  public Duration minTombstoneAge(String key) {
+    return key.endsWith("/" + PoolKind.POOL.plural()) || key.endsWith("/" + LargePools.ENTRIES)
+        ? TableAges.TOMBSTONES
+        : Duration.ZERO;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.ringdaemon.pool;
 
 import io.ringdaemon.command.Result;
 import io.ringdaemon.internal.ProtocolLevel;
+import io.ringdaemon.kv.Difference;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.member.LeaderCommands;
 import io.ringdaemon.member.RingMember;
@@ -247,10 +248,9 @@ public final class PoolMember {
       epochs.see(value);
       reportOutdated();
     }
+    Difference<PoolTable> difference = before.differenceTo(value);
     List<String> changed =
-        Stream.concat(before.entries().stream(), value.entries().stream())
-            .map(PoolEntry::id)
-            .distinct()
+        Stream.concat(difference.entries().content().stream(), difference.dropped().stream())
             .filter(name -> !before.pool(name).isSameVersion(value.pool(name)))
             .toList();
     listeners.forEach(listener -> listener.accept(changed));

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.disk;
 
+import io.ringdaemon.table.internal.TableAges;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.internal.Recovery;
@@ -23,11 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class TableFile<V extends EntryMap<?, V>> implements TableDisk<V>, Recovery<V> {
   private static final long MAX_BYTES = 32 << 20;
 
-  /**
-   * An older file is put on hold. The limit is above a year, because forgetting a yearly job is
-   * worse than bringing back a removed one.
-   */
-  public static final Duration MAX_AGE = Duration.ofDays(400);
+  
 
   /** A request fails after four seconds, and without voters a slow disk must not cause that. */
   private static final Duration MAX_SYNC = Duration.ofMillis(500);
@@ -121,7 +118,7 @@ public final class TableFile<V extends EntryMap<?, V>> implements TableDisk<V>, 
     boolean accepted = holdFileCreated && !kept.has(KeptFiles.Kind.HOLD, path);
     return ages
         && !accepted
-        && Instant.ofEpochMilli(file.header().written()).plus(MAX_AGE).isBefore(world.now());
+        && Instant.ofEpochMilli(file.header().written()).plus(TableAges.MAX_COPY).isBefore(world.now());
   }
 
   @Override
@@ -137,7 +134,7 @@ public final class TableFile<V extends EntryMap<?, V>> implements TableDisk<V>, 
       kept.setAsideUnused(
           path,
           "it is older than %d days, and the leader has a current table"
-              .formatted(MAX_AGE.toDays()));
+              .formatted(TableAges.MAX_COPY.toDays()));
     }
     kept.endHold(path);
   }

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.runtime;
 
+import io.ringdaemon.table.internal.TableAges;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.KeptFiles;
 import io.ringdaemon.daemon.disk.TableFile;
@@ -88,7 +89,7 @@ public final class KeptFileWarnings implements Feature {
           warning(
               "old data",
               "A saved table is older than %d days, so %s keeps it on hold."
-                  .formatted(TableFile.MAX_AGE.toDays(), file),
+                  .formatted(TableAges.MAX_COPY.toDays(), file),
               "It could bring back what was deleted since. Its work waits, unless other hosts have a current table.",
               "Check the clock, and start the other hosts. To use the old table, run this on each host while its daemon runs: rm "
                   + file);

@@ -38,13 +38,16 @@ final class Capacity {
     }
     if (held.size() < arriving.content().size() && used <= mostBytes) {
       int tombstones = slot.value().tombstones();
+      // New tombstones must get in, so that the next purge drops old ones that would last for
+      // months.
+      int maxTombstones = MAX_TOMBSTONES + (slot.hasLastingTombstones() ? MAX_TOMBSTONES / 10 : 0);
       int instances = slot.value().content().size() - tombstones;
       for (String id : arriving.content()) {
         if (held.contains(id)) {
           continue;
         }
         boolean tombstone = arriving.only(List.of(id)).tombstones() > 0;
-        if (tombstone ? tombstones < MAX_TOMBSTONES : instances < slot.key.codec().maxEntries()) {
+        if (tombstone ? tombstones < maxTombstones : instances < slot.key.codec().maxEntries()) {
           kept.add(id);
           tombstones += tombstone ? 1 : 0;
           instances += tombstone ? 0 : 1;

@@ -17,6 +17,7 @@ final class Slot<V extends Mergeable<V>> {
   private V value;
   private long generation;
   private long version;
+  private long tombstonesSince; // Unix seconds; earlier ones count as expired
   private Instant updated;
   private boolean refusedEntries; // since the last purge
   private boolean refusedBefore; // in the interval before the last purge
@@ -71,6 +72,19 @@ final class Slot<V extends Mergeable<V>> {
   void resetRefusedEntries() {
     refusedBefore = refusedEntries;
     refusedEntries = false;
+  }
+
+  /** Whether its tombstones last so long that their age is no useful limit. */
+  boolean hasLastingTombstones() {
+    return !key.codec().minTombstoneAge(key.name()).isZero();
+  }
+
+  long tombstonesSince() {
+    return tombstonesSince;
+  }
+
+  void expireTombstonesBefore(long second) {
+    tombstonesSince = second;
   }
 
   /** Replaces the value by one without expired tombstones. */

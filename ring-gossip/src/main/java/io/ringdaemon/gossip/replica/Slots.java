@@ -39,6 +39,9 @@ final class Slots {
   /** However many tombstones a quota has, each gets this long to reach all nodes. */
   private static final Duration MIN_TOMBSTONE_AGE = Duration.ofMinutes(1);
 
+  /** So many tombstones of a key take too little room to be worth dropping. */
+  private static final int FEW_TOMBSTONES = 1_000;
+
   private final Replica.Retention retention;
   private final Map<String, Slot<?>> slots = new TreeMap<>();
   private final Map<Quota, Capacity> capacities = new EnumMap<>(Quota.class);
@@ -188,12 +191,18 @@ final class Slots {
   /** Tombstones older than this are dropped. */
   private Instant expiry(Key<?> key, Instant now) {
     Instant byAge = expiryByAge(key, now);
-    long byNumber = tombstonesSince.getOrDefault(key.codec().quota(), Long.MIN_VALUE);
+    long byNumber =
+        named(key.name())
+            .filter(Slot::hasLastingTombstones)
+            .map(Slot::tombstonesSince)
+            .orElseGet(() -> tombstonesSince.getOrDefault(key.codec().quota(), Long.MIN_VALUE));
     return byNumber > byAge.getEpochSecond() ? Instant.ofEpochSecond(byNumber) : byAge;
   }
 
   private Instant expiryByAge(Key<?> key, Instant now) {
-    return now.minus(key.codec().quota().tombstoneAge(retention.tombstones()));
+    Instant usual = now.minus(key.codec().quota().tombstoneAge(retention.tombstones()));
+    Duration minAge = key.codec().minTombstoneAge(key.name());
+    return minAge.compareTo(retention.tombstones()) > 0 ? now.minus(minAge) : usual;
   }
 
   /** Lets the oldest tombstones of a quota expire if it has too many. */
@@ -207,6 +216,30 @@ final class Slots {
     }
     long latest = now.minus(MIN_TOMBSTONE_AGE).getEpochSecond();
     tombstonesSince.computeIfPresent(quota, (any, since) -> Math.min(since, latest));
+  }
+
+  /**
+   * The same for a key whose tombstones last long. While its quota is nearly full, the older half
+   * also makes room for live entries, as far as it is beyond the configured age.
+   */
+  private void limitLastingTombstones(Slot<?> slot, Instant now) {
+    int excess = slot.value().tombstones() - retention.mostTombstones();
+    boolean lacksRoom =
+        slot.value().tombstones() > FEW_TOMBSTONES
+            && memory(slot.quota()) > slot.quota().maxBytes() * 9 / 10;
+    long since = slot.tombstonesSince();
+    if (excess > 0 || lacksRoom) {
+      long[] dates = tombstoneDates(slot).sorted().toArray();
+      since =
+          Math.max(
+              since,
+              excess > 0
+                  ? dates[excess - 1] + 1
+                  : Math.min(
+                      dates[dates.length / 2] + 1,
+                      now.minus(retention.tombstones()).getEpochSecond()));
+    }
+    slot.expireTombstonesBefore(Math.min(since, now.minus(MIN_TOMBSTONE_AGE).getEpochSecond()));
   }
 
   private static LongStream tombstoneDates(Slot<?> slot) {
@@ -266,6 +299,9 @@ final class Slots {
       Slot<?> slot = each.next();
       if (correct(slot, now)) {
         changed.add(slot.key.name());
+      }
+      if (slot.hasLastingTombstones()) {
+        limitLastingTombstones(slot, now);
       }
       purge(slot, now);
       slot.resetRefusedEntries();

@@ -11,6 +11,7 @@ import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRequest.Verb;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.table.TableDisk;
@@ -32,6 +33,7 @@ final class DiskStories {
           story("two-wiped-voters", 3, DiskStories::twoWipedVoters),
           story("overaged-tables", 3, DiskStories::overagedTables),
           story("overaged-host", 3, DiskStories::overagedHost),
+          story("deleted-during-absence", 3, DiskStories::deletedDuringAbsence),
           story("missed-edits", 2, DiskStories::missedEdits),
           story("edits-on-both-sides", 2, DiskStories::editsOnBothSides),
           story("edits-while-a-host-is-off", 2, DiskStories::editsWhileAHostIsOff));
@@ -154,6 +156,46 @@ final class DiskStories {
     awaitEverywhere(NEW, true);
     assertThat(hosts)
         .allMatch(host -> sim.disk(host).jobs.copy.orElseThrow().table().jobs().size() == 1);
+    assertThat(warning()).isEmpty();
+  }
+
+  /**
+   * A host is off for a week or a year. It misses the deletion of a job, and of two pools, because
+   * the last deleted one keeps its tombstone anyway.
+   */
+  private void deletedDuringAbsence() {
+    setUp(sim.chance().nextBoolean());
+    kill(List.of(first));
+    assertThat(job(second, Verb.REMOVE)).isTrue();
+    confirm(() -> pool.submit(second, PoolRequest.newBuilder().setRemove(true)));
+    sim.runFor(A_WHILE);
+    confirm(
+        () ->
+            pool.submit(
+                second,
+                PoolRequest.newBuilder()
+                    .setPool("later")
+                    .setEdit(PoolEdit.newBuilder().addItems("door"))));
+    confirm(() -> pool.submit(second, PoolRequest.newBuilder().setPool("later").setRemove(true)));
+    sim.runFor(A_WHILE);
+
+    kill(hosts);
+    Duration absence = Duration.ofDays(sim.chance().nextBoolean() ? 7 : 399);
+    hosts.forEach(host -> sim.skew(host, absence));
+    start(hosts.subList(1, 3));
+    sim.runFor(LONG); // tombstones are purged
+    if (sim.chance().nextBoolean()) {
+      kill(hosts);
+      Scenarios.shuffled(sim, hosts).forEach(host -> start(List.of(host)));
+    } else {
+      start(List.of(first));
+    }
+
+    sim.runFor(A_WHILE);
+    for (String host : hosts) {
+      assertThat(sim.node(host).pools().table().pools()).as("the pools on " + host).isEmpty();
+      assertThat(sim.node(host).jobs().table().jobs()).as("the jobs on " + host).isEmpty();
+    }
     assertThat(warning()).isEmpty();
   }
 

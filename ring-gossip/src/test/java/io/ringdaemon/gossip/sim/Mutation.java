@@ -61,6 +61,18 @@ record Mutation(String name, String source, String text, String replacement, Str
               "now.plus(key.codec().quota()",
               "forget-during-split"),
           new Mutation(
+              "2: a deleted job is forgotten while old tables are accepted",
+              CORE + "job/JobCodec.java",
+              "return TableAges.TOMBSTONES;",
+              "return Duration.ZERO;",
+              "deleted-during-absence"),
+          new Mutation(
+              "2: a deleted pool is forgotten while old tables are accepted",
+              CORE + "pool/PoolCodec.java",
+              "? TableAges.TOMBSTONES",
+              "? Duration.ZERO",
+              "deleted-during-absence"),
+          new Mutation(
               "2: a removal is not dated after what its instance wrote",
               CORE + "member/RingEditor.java",
               "long ahead = watcher.clockAhead(id);",

@@ -160,7 +160,13 @@ final class SimPool {
     SimNode daemon = sim.node(host);
     if (daemon.running()) {
       PoolMember pools = daemon.pools(kind);
-      daemon.loop().execute(() -> pools.submit(request.setPool(POOL).build(), answer));
+      daemon
+          .loop()
+          .execute(
+              () ->
+                  pools.submit(
+                      (request.getPool().isEmpty() ? request.setPool(POOL) : request).build(),
+                      answer));
     }
     return answer;
   }
