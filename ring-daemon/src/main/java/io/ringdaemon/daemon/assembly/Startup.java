@@ -13,6 +13,7 @@ import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.KeptFileWarnings;
 import io.ringdaemon.daemon.runtime.LoneGossip;
+import io.ringdaemon.daemon.runtime.LostTables;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.PartitionRuntime;
 import io.ringdaemon.daemon.runtime.RingRuntime;
@@ -201,6 +202,7 @@ public final class Startup {
             (name, ring) ->
                 partitionPlaces.put(name, stores.open(name, ring.storeKey(name), ring.kvstore())));
 
+    dataDir.requireReadable(TableNames.inUse(first, places.values()));
     NodeContext node =
         new NodeContext(first, self, httpAddress, world, dataDir, gossip, metrics, answers());
     gossip.ifPresent(it -> NodeContext.join(node.create(it.store()::start)));
@@ -231,6 +233,10 @@ public final class Startup {
     RefusedJobs refusedJobs = new RefusedJobs(loop::nanoTime, server.httpListenAddress());
     Jobs.start(node, rings, refusedJobs).forEach(run);
     PoolFeatures.start(node, rings, applications).forEach(run);
+    run.accept(
+        new LostTables(
+            node,
+            rings.values().stream().flatMap(it -> TableNames.onlyOnDisks(node, it)).toList()));
     run.accept(
         new Snapshots(
             node.clusterWorld(),

@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
@@ -27,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +74,11 @@ public final class DataDir implements AutoCloseable {
 
   /** The files that this process has begun to write. Confined to the disk's thread. */
   private final Set<Path> written = new HashSet<>();
+
+  /**
+   * For each table in use: writes it anew if its files were altered. Confined to the disk's thread.
+   */
+  private final Map<Path, Runnable> repairs = new HashMap<>();
 
   /** Something that blocks on files. */
   interface Step {
@@ -218,6 +225,64 @@ public final class DataDir implements AutoCloseable {
   /** Whether this process has begun to write a file. On the disk's thread. */
   boolean hasWritten(Path file) {
     return written.contains(file);
+  }
+
+  /** On the disk's thread. */
+  void setRepair(Path file, Runnable repair) {
+    repairs.put(file, repair);
+  }
+
+  /** On the disk's thread. */
+  void removeRepair(Path file) {
+    repairs.remove(file);
+  }
+
+  /**
+   * Checks all tables in use, because a change of one can depend on the others. On the disk's
+   * thread.
+   */
+  void repairTables() {
+    List.copyOf(repairs.values()).forEach(Runnable::run);
+  }
+
+  /** Whether the directory had this file when it was opened. */
+  public boolean hadAtStart(String name) {
+    return older.hasFound(name);
+  }
+
+  /**
+   * Throws with the remedy if this user lacks the right to read any of these tables, or their logs.
+   * Blocks.
+   */
+  public void requireReadable(List<String> tables) {
+    List<String> denied =
+        tables.stream()
+            .flatMap(name -> Stream.of(name, name + ".log"))
+            .filter(name -> isDenied(resolve(name)))
+            .toList();
+    if (!denied.isEmpty()) {
+      throw new IllegalStateException(
+          "this user may not read %s in data_dir, and would begin without that data. Run as root: %s"
+              .formatted(String.join(", ", denied), commandForRights()));
+    }
+  }
+
+  static boolean isDenied(Path file) {
+    try {
+      if (Files.isRegularFile(file)) {
+        Files.newByteChannel(file).close();
+      }
+      return false;
+    } catch (IOException failed) {
+      return failed instanceof AccessDeniedException;
+    }
+  }
+
+  /** The command that gives all files back to this daemon's user. */
+  public String commandForRights() {
+    String quoted = "'" + directory.toString().replace("'", "'\\''") + "'";
+    return "chown -R %1$s %2$s && chmod -R u+rw %2$s"
+        .formatted(System.getProperty("user.name"), quoted);
   }
 
   /** Deletes a file, after the writes that are waiting. */

@@ -11,14 +11,57 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** A table's snapshot in the data directory, and the log beside it. All methods block. */
-record DiskFiles(Path snapshot) implements TableFiles {
+/**
+ * A table's snapshot in the data directory, and the log beside it. Confined to the disk's thread,
+ * because its methods block.
+ */
+final class DiskFiles implements TableFiles {
   private static final int BLOCK = 64 << 10;
+
+  private final Path snapshot;
+
+  /** The files that this object has written, and not deleted since. */
+  private final Map<Path, Identity> written = new HashMap<>();
+
+  /** Changes when a file is emptied, cut off or replaced. */
+  private record Identity(@Nullable Object inode, long size) {
+    static Identity of(Path file) throws IOException {
+      BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+      return new Identity(found.fileKey(), found.size());
+    }
+  }
+
+  DiskFiles(Path snapshot) {
+    this.snapshot = snapshot;
+  }
+
+  /** A file that another program has removed, emptied or replaced since it was written. */
+  Optional<Path> altered() {
+    for (Map.Entry<Path, Identity> file : written.entrySet()) {
+      try {
+        if (!Identity.of(file.getKey()).equals(file.getValue())) {
+          return Optional.of(file.getKey());
+        }
+      } catch (IOException removed) {
+        return Optional.of(file.getKey());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private void replace(Path file, List<byte[]> content) throws IOException {
+    DataDir.replace(file, content);
+    written.put(file, Identity.of(file));
+  }
 
   Path log() {
     return Path.of(snapshot + ".log");
@@ -35,7 +78,7 @@ record DiskFiles(Path snapshot) implements TableFiles {
 
   @Override
   public void replaceSnapshot(List<byte[]> content) throws IOException {
-    DataDir.replace(snapshot, content);
+    replace(snapshot, content);
   }
 
   @Override
@@ -52,7 +95,7 @@ record DiskFiles(Path snapshot) implements TableFiles {
     int zeros = size - start.length;
     List<byte[]> content = new ArrayList<>(List.of(start, new byte[zeros % BLOCK]));
     content.addAll(Collections.nCopies(zeros / BLOCK, new byte[BLOCK]));
-    DataDir.replace(log(), content);
+    replace(log(), content);
   }
 
   /** It opens the file each time, so that nothing goes into one that has been deleted. */
@@ -69,6 +112,7 @@ record DiskFiles(Path snapshot) implements TableFiles {
 
   @Override
   public void deleteLog() throws IOException {
+    written.remove(log());
     Files.deleteIfExists(log());
   }
 }

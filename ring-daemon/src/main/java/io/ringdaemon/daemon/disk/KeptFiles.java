@@ -38,6 +38,8 @@ public final class KeptFiles {
   /** Why a file is kept. In lower case, it is the ending of its name. */
   public enum Kind {
     DAMAGED,
+    /** The daemon lacks the right to read it, and can do without it. It keeps its name. */
+    UNREADABLE,
     /** A table that other nodes have begun anew. */
     REPLACED,
     /** Edits that a merge has undone, as text. */
@@ -246,5 +248,6 @@ public final class KeptFiles {
     }
     failure = failed;
     kept.keySet().removeIf(Files::notExists);
+    kept.values().removeIf(it -> it.kind == Kind.UNREADABLE && !DataDir.isDenied(it.file));
   }
 }

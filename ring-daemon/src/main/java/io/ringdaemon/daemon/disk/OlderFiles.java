@@ -72,6 +72,10 @@ final class OlderFiles {
     }
   }
 
+  boolean hasFound(String name) {
+    return names.contains(name);
+  }
+
   boolean hasLeft(String name) {
     return olderHasRun && names.contains(name);
   }

@@ -1,9 +1,9 @@
 package io.ringdaemon.daemon.disk;
 
-import io.ringdaemon.table.internal.TableAges;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.internal.Recovery;
+import io.ringdaemon.table.internal.TableAges;
 import io.ringdaemon.table.internal.TableHead;
 import io.ringdaemon.table.internal.log.TableFormat;
 import io.ringdaemon.table.internal.log.TableFormat.Content;
@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 /** A table in the data directory. Created off the loop, then confined to it. */
 public final class TableFile<V extends EntryMap<?, V>> implements TableDisk<V>, Recovery<V> {
   private static final long MAX_BYTES = 32 << 20;
-
-  
 
   /** A request fails after four seconds, and without voters a slow disk must not cause that. */
   private static final Duration MAX_SYNC = Duration.ofMillis(500);
@@ -60,6 +58,16 @@ public final class TableFile<V extends EntryMap<?, V>> implements TableDisk<V>, 
   @Override
   public Optional<Copy<V>> atStart() {
     return atStart;
+  }
+
+  /**
+   * Keeps the file written from now on, even if its table never changes. A file on hold is left
+   * alone.
+   */
+  public void beginUse() {
+    if (!isOveraged()) {
+      atStart.ifPresent(this::save);
+    }
   }
 
   /** Begins with this copy if there was no usable file, and writes it. Before any other use. */
@@ -118,7 +126,9 @@ public final class TableFile<V extends EntryMap<?, V>> implements TableDisk<V>, 
     boolean accepted = holdFileCreated && !kept.has(KeptFiles.Kind.HOLD, path);
     return ages
         && !accepted
-        && Instant.ofEpochMilli(file.header().written()).plus(TableAges.MAX_COPY).isBefore(world.now());
+        && Instant.ofEpochMilli(file.header().written())
+            .plus(TableAges.MAX_COPY)
+            .isBefore(world.now());
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Keeps a copy of a gossiped value in the data directory, so that it survives a restart of all
  * nodes. A {@link FileHeader} proves that the file is whole. Its modification time says until when
  * this node ran. With {@code table_log}, a table's changes go into a {@link TableLog}, which a stop
- * or the next start folds in.
+ * or the next start folds in. Files that another program empties or removes are written anew,
+ * before the next write of any table.
  *
  * <p><b>Threading:</b> created off the loop, then confined to it. <b>Bounds:</b> at most five
  * writes and 1 MB a second, apart from {@link #flush}.
@@ -123,7 +125,10 @@ public final class ValueFile<V> {
     return saved.map(it -> new Saved<>(it, until));
   }
 
-  /** Reads the file, whatever its age; blocks. One that can't be used is set aside and reported. */
+  /**
+   * Reads the file, whatever its age; blocks. One that can't be used is reported, and set aside if
+   * it is damaged.
+   */
   Optional<V> read(long maxBytes) {
     return dir.readBetweenWrites(() -> readNow(maxBytes));
   }
@@ -154,6 +159,8 @@ public final class ValueFile<V> {
       return Optional.of(saved.value());
     } catch (MalformedValueException damaged) {
       setAsideDamaged(Failures.message(damaged));
+    } catch (AccessDeniedException denied) {
+      dir.kept().report(KeptFiles.Kind.UNREADABLE, DataDir.isDenied(file) ? file : files.log(), "");
     } catch (IOException unreadable) {
       setAsideDamaged(DataDir.text(unreadable));
     }
@@ -251,17 +258,49 @@ public final class ValueFile<V> {
     unsaved = false;
     FileHeader next = new FileHeader(world.now().toEpochMilli(), header.founded());
     header = next;
-    boolean appends = hasLog && !stopped;
+    boolean isLast = stopped;
     lastWrite =
-        dir.writeBy(file, () -> writeNow(latest.get(), next, appends))
+        dir.writeBy(file, () -> writeNow(latest.get(), next, isLast))
             .whenComplete(
                 (done, failed) -> failure = failed == null ? "" : Failures.message(failed));
     return lastWrite;
   }
 
-  private void writeNow(V content, FileHeader itsHeader, boolean appends) throws IOException {
-    boolean isSnapshot = needsSnapshot.getAndSet(false) || !appends;
+  private void writeNow(V content, FileHeader itsHeader, boolean isLast) throws IOException {
+    dir.removeRepair(file);
+    dir.repairTables();
+    boolean isSnapshot = needsSnapshot.getAndSet(false) || reportAltered() || !hasLog || isLast;
     lastSize = isSnapshot ? log.snapshot(content, itsHeader) : log.append(content, itsHeader);
+    if (!isLast) {
+      dir.setRepair(file, () -> repair(content, itsHeader));
+    }
+  }
+
+  /** Returns whether another program has altered the files. */
+  private boolean reportAltered() {
+    Optional<Path> altered = files.altered();
+    if (altered.isPresent() && failure.isEmpty()) {
+      LOG.log(
+          Level.WARNING,
+          "Another program has emptied, removed or replaced {0}, so it is written anew. Keep cleanups out of data_dir.",
+          altered.get());
+    }
+    return altered.isPresent();
+  }
+
+  /**
+   * After a failure only {@link #touch} tries again, so that other tables don't wait for each
+   * attempt.
+   */
+  private void repair(V content, FileHeader itsHeader) {
+    try {
+      if (reportAltered()) {
+        log.snapshot(content, itsHeader);
+      }
+    } catch (IOException unwritable) {
+      dir.removeRepair(file);
+      failure = DataDir.text(unwritable);
+    }
   }
 
   private void touch() {
@@ -270,6 +309,7 @@ public final class ValueFile<V> {
       FileTime now = FileTime.from(world.now());
       dir.run(
               () -> {
+                dir.repairTables();
                 log.seal();
                 Files.setLastModifiedTime(file, now);
               })
@@ -279,7 +319,7 @@ public final class ValueFile<V> {
                 return null;
               });
     } else if (value != null) {
-      needsSnapshot.set(true); // the file may have been deleted
+      needsSnapshot.set(true);
       save(value);
     }
   }
@@ -289,12 +329,12 @@ public final class ValueFile<V> {
     return Optional.of(failure).filter(text -> !text.isEmpty());
   }
 
-  /** Writes what is unsaved, and folds the log in. The data directory waits for that. */
+  /** Writes the value a last time, which folds the log in. The data directory waits for that. */
   public void stop() {
     stopped = true;
     if (touches != null) {
       touches.stop();
-      unsaved |= hasLog;
+      unsaved = true;
       write();
     }
   }

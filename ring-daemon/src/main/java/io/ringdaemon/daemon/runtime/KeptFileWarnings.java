@@ -1,9 +1,8 @@
 package io.ringdaemon.daemon.runtime;
 
-import io.ringdaemon.table.internal.TableAges;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.KeptFiles;
-import io.ringdaemon.daemon.disk.TableFile;
+import io.ringdaemon.table.internal.TableAges;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
@@ -62,7 +61,7 @@ public final class KeptFileWarnings implements Feature {
         : Optional.of(new Summary("Data directory", "/docs/data.md", problems));
   }
 
-  private static Finding finding(KeptFiles.Kept kept) {
+  private Finding finding(KeptFiles.Kept kept) {
     Path file = kept.file();
     String detail = kept.detail().isEmpty() ? "" : ": " + kept.detail();
     return switch (kept.kind()) {
@@ -72,6 +71,12 @@ public final class KeptFileWarnings implements Feature {
               "The file %s is damaged%s.".formatted(file, detail),
               "Nothing of it is used. This node gets what the other hosts have; what only it had is lost.",
               "Check the disk, and your lists, jobs and keys. Then delete or move the file.");
+      case UNREADABLE ->
+          warning(
+              "unreadable file",
+              "This daemon may not read %s.".formatted(file),
+              "Nothing of it is used.",
+              "Run this as root, and restart the daemon: " + dir.commandForRights());
       case REPLACED ->
           warning(
               "replaced data",

@@ -63,7 +63,10 @@ record JobRing(
     var courier = place.gossip().map(GossipKvStore::courier).orElse(null);
     JobMember member =
         node.create(
-            () -> new JobMember(place.world(), place.store(), node.self(), ring, courier, disk));
+            () -> {
+              file.ifPresent(TableFile::beginUse);
+              return new JobMember(place.world(), place.store(), node.self(), ring, courier, disk);
+            });
     return new JobRing(
         ring, place.store(), Optional.of(member), file, Optional.empty(), runs ? "" : NO_RING);
   }

@@ -85,7 +85,7 @@ final class VotedLocks implements Feature {
         node.create(
             () -> {
               // Release e8f87454 sets the file aside unless it is touched like the other tables.
-              file.atStart().ifPresent(file::save);
+              file.beginUse();
               return new StrongTable<>(
                   place.world(), node.self(), ring.member(), courier, key, file, config.strong());
             });

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.snapshots;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.command.Result;
+import io.ringdaemon.daemon.runtime.LostTables;
 import io.ringdaemon.daemon.runtime.SnapshotSource;
 import io.ringdaemon.daemon.runtime.SnapshotSource.Place;
 import io.ringdaemon.member.RingMember;
@@ -20,6 +21,7 @@ import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -43,7 +45,7 @@ public final class Snapshots implements Feature {
       List.of("action", "ring", "transfer", "step", "replace", "more", "last", "data");
   private static final long MAX_WAIT_SECONDS = 5;
 
-  private record PlacesJson(List<PlaceJson> tables) {}
+  private record PlacesJson(List<PlaceJson> tables, String cluster, List<String> losses) {}
 
   private record PlaceJson(String table, String ring, List<String> only) {}
 
@@ -53,11 +55,17 @@ public final class Snapshots implements Feature {
   private final Executor answers;
   private final List<SnapshotSource> sources;
   private final Optional<Place> epochs;
+  private final Optional<LostTables> lost;
 
   /** Comes after the {@code features} that have data. */
   public Snapshots(World world, Executor answers, List<RingMember> rings, List<Feature> features) {
     this.world = world;
     this.answers = answers;
+    this.lost =
+        features.stream()
+            .filter(LostTables.class::isInstance)
+            .map(LostTables.class::cast)
+            .findAny();
     this.sources =
         features.stream()
             .filter(SnapshotSource.class::isInstance)
@@ -83,7 +91,7 @@ public final class Snapshots implements Feature {
   @Override
   public void routes(Router router, DaemonState state) {
     router
-        .on("GET", PATH, Access.CHANGE, HttpHandler.now(request -> list()))
+        .on("GET", PATH, Access.CHANGE, HttpHandler.now(request -> list(state)))
         .post(PATH + "/{table}", this::step);
   }
 
@@ -99,11 +107,13 @@ public final class Snapshots implements Feature {
         sources.stream().flatMap(source -> source.snapshotPlaces().stream()), Stream.of(last));
   }
 
-  private Response list() {
+  private Response list(DaemonState state) {
     return Json.response(
         200,
         new PlacesJson(
-            places().map(it -> new PlaceJson(it.table(), it.ring(), it.only())).toList()));
+            places().map(it -> new PlaceJson(it.table(), it.ring(), it.only())).toList(),
+            state.snapshot().node().clusterLabel(),
+            lost.stream().flatMap(it -> it.files().stream()).map(Path::toString).toList()));
   }
 
   private CompletionStage<Response> step(Request request) {

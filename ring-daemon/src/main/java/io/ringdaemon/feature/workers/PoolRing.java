@@ -163,6 +163,7 @@ public final class PoolRing {
     Function<String, TableDisk<PoolTable>> disks =
         table -> {
           TableFile<PoolTable> file = Objects.requireNonNull(files.get(table));
+          file.beginUse();
           Optional.ofNullable(firstCopies.get(table)).ifPresent(file::createIfMissing);
           return file;
         };

@@ -16,6 +16,7 @@ import io.ringdaemon.time.World;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Clock;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A table with {@code table_log} from one start to the next. It begins with three changes. */
@@ -112,11 +114,52 @@ class TableLogFilesTest {
     assertThat(file.atStart()).contains(new Copy<>(table, true));
   }
 
-  @Test
-  void aLogThatIsDeletedMeanwhileLosesNothing() throws IOException {
-    Files.delete(log);
+  @ParameterizedTest
+  @CsvSource({
+    "r.jobs.log, removed",
+    "r.jobs.log, emptied",
+    "r.jobs.log, replaced",
+    "r.jobs, removed",
+    "r.jobs, emptied"
+  })
+  void aFileThatIsAlteredMeanwhileIsWrittenAnewWithTheNextChange(String name, String how)
+      throws IOException {
+    Path altered = folder.resolve(name);
+    switch (how) {
+      case "removed" -> Files.delete(altered);
+      case "emptied" -> Files.write(altered, new byte[0]);
+      default ->
+          Files.move(
+              Files.write(folder.resolve("zeros"), new byte[TableLog.MIN_SIZE]),
+              altered,
+              StandardCopyOption.REPLACE_EXISTING);
+    }
     change();
+
     assertOlderReleasesReadAll();
+  }
+
+  @Test
+  void aChangeOfAnotherTableWritesItAnewTooUnlessItIsNoLongerInUse() throws IOException {
+    var other =
+        ValueFile.of(
+            new World(Clock.systemUTC(), loop, new SplittableRandom(1)),
+            dir,
+            "other.jobs",
+            JobCodec.INSTANCE);
+    Runnable changeOther =
+        () ->
+            CompletableFuture.supplyAsync(() -> other.flush(() -> table), loop)
+                .thenCompose(written -> written)
+                .join();
+    Files.write(log, new byte[0]);
+    changeOther.run();
+    assertOlderReleasesReadAll();
+
+    CompletableFuture.runAsync(file::stop, loop).join();
+    dir.delete(snapshot).toCompletableFuture().join();
+    changeOther.run();
+    assertThat(snapshot).doesNotExist();
   }
 
   @ParameterizedTest
