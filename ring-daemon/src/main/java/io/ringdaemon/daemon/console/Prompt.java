@@ -47,6 +47,11 @@ public interface Prompt {
     return holds("test -t 2");
   }
 
+  /** Whether standard output is a terminal. */
+  static boolean outputGoesToTerminal() {
+    return holds("test -t 1");
+  }
+
   private static boolean holds(String shellTest) {
     try {
       Process test = new ProcessBuilder("sh", "-c", shellTest).inheritIO().start();

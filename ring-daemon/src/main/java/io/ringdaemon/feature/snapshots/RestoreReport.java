@@ -78,7 +78,7 @@ record RestoreReport(
     List<String> names =
         with("conflict").stream().map(row -> row.table.replaceFirst("s$", " ") + row.name).toList();
     return sentence(
-        "These exist in the cluster, and differ from the snapshot: %s. To replace them, add --replace.",
+        "These exist in the cluster, and differ from the snapshot: %s. To replace them, add --replace. To restore only a part, add --only=pools/NAME, jobs/NAME or keys/PREFIX.",
         names);
   }
 

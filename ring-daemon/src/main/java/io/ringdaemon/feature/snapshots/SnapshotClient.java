@@ -50,12 +50,15 @@ final class SnapshotClient {
   /** It stores pools one after the other. */
   private static final int MAX_POOLS = 10;
 
+  private static final int MAX_LOSS_CHECKS = 5;
+
   /** See {@code SnapshotSource.Place}. */
   private record Place(String table, String ring, Set<String> only) {}
 
   private final DaemonClient daemon;
   private final PrintWriter err;
   private final List<Place> places;
+  private final String cluster;
   private Progress progress;
 
   /** Shows its progress on {@code err}. */
@@ -64,7 +67,9 @@ final class SnapshotClient {
     this.err = err;
     this.progress = new Progress(err, 0, false);
     requireDaemon();
-    this.places = patiently(this::places);
+    JsonNode overview = patiently(this::overview);
+    this.places = places(overview);
+    this.cluster = overview.path("cluster").asString("");
   }
 
   /** Fails soon if no daemon is there. One that is only slow must not cost a day's snapshot. */
@@ -76,16 +81,38 @@ final class SnapshotClient {
     }
   }
 
-  private List<Place> places() {
+  private JsonNode overview() {
     Answer answer = daemon.get(Snapshots.PATH, REQUEST_TIMEOUT);
     if (answer.absent()) {
       throw new CommandFailure(
           ExitCode.NO,
           "This daemon runs an older release without snapshots. Upgrade and restart it.");
     }
-    return answer
-        .orFail()
-        .body()
+    return answer.orFail().body();
+  }
+
+  /** The cluster's label; empty if it has none, or the daemon is too old to tell. */
+  String cluster() {
+    return cluster;
+  }
+
+  /**
+   * The files of tables that are lost for the whole cluster. A daemon that has just started gets a
+   * moment to ask its peers.
+   */
+  List<String> losses() {
+    for (int attempt = 1; ; attempt++) {
+      List<String> files =
+          patiently(this::overview).path("losses").valueStream().map(JsonNode::asString).toList();
+      if (files.isEmpty() || attempt == MAX_LOSS_CHECKS) {
+        return files;
+      }
+      daemon.ticker().pause(PAUSE);
+    }
+  }
+
+  private static List<Place> places(JsonNode overview) {
+    return overview
         .path("tables")
         .valueStream()
         .map(

@@ -5,10 +5,13 @@ import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.JsonTree;
+import io.ringdaemon.daemon.console.Prompt;
 import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.proto.SnapshotContent;
 import io.ringdaemon.proto.SnapshotPart;
 import io.ringdaemon.text.Printable;
+import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -40,6 +43,7 @@ import tools.jackson.databind.node.ObjectNode;
       "  ring-daemon snapshot save cluster.snap",
       "  ring-daemon snapshot inspect cluster.snap",
       "  ring-daemon snapshot restore cluster.snap --dry-run",
+      "  ring-daemon snapshot restore cluster.snap --only=pools/cameras",
       "",
       "Exit codes: 0 success, 1 refused or failed, 2 wrong usage, 3 can't reach the daemon"
     })
@@ -67,7 +71,7 @@ public final class SnapshotCommand extends ClientCommand {
   @Parameters(
       index = "1",
       paramLabel = "FILE",
-      description = "The snapshot. Only its owner can read it.")
+      description = "The snapshot, which only its owner can read. - is standard output or input.")
   private Path file = Path.of("");
 
   @Option(
@@ -80,6 +84,13 @@ public final class SnapshotCommand extends ClientCommand {
       description = "With restore: replace lists, pauses and keys that exist and differ.")
   private boolean replace;
 
+  @Option(
+      names = "--only",
+      paramLabel = "WHAT",
+      description =
+          "With restore: only pools/NAME, jobs/NAME or keys/PREFIX, while all other work goes on. Repeatable.")
+  private List<String> only = List.of();
+
   @Override
   protected int ask(DaemonClient daemon) {
     if (!ACTIONS.contains(action)) {
@@ -88,32 +99,51 @@ public final class SnapshotCommand extends ClientCommand {
           Printable.text(
               "Invalid action \"" + action + "\". Choose from: save, inspect, restore."));
     }
-    if ((dryRun || replace) && !action.equals("restore")) {
-      throw new ParameterException(commandLine(), "--dry-run and --replace are only for restore.");
-    }
-    if (file.toString().equals("-")) {
+    if ((dryRun || replace || !only.isEmpty()) && !action.equals("restore")) {
       throw new ParameterException(
-          commandLine(), "Name a file. A snapshot isn't read from or written to a pipe.");
+          commandLine(), "--only, --dry-run and --replace are only for restore.");
+    }
+    if (writesToOutput() && Prompt.outputGoesToTerminal()) {
+      throw new ParameterException(
+          commandLine(), "A snapshot isn't written to a terminal. Name a file, or add a pipe.");
     }
     switch (action) {
       case "save" -> save(daemon);
       case "inspect" -> inspect(SnapshotFile.read(file));
-      default -> restore(daemon, SnapshotFile.read(file));
+      default -> restore(daemon, selected());
     }
     return ExitCode.OK;
+  }
+
+  private boolean writesToOutput() {
+    return action.equals("save") && SnapshotFile.isStandardStream(file);
+  }
+
+  private SnapshotContent selected() {
+    List<Selection> selections = only.stream().map(Selection::parse).toList();
+    SnapshotContent whole = SnapshotFile.read(file);
+    return only.isEmpty() ? whole : Selection.filter(whole, selections, Clock.systemUTC().millis());
   }
 
   private void save(DaemonClient daemon) {
     SnapshotContent.Builder tables =
         SnapshotContent.newBuilder().setSavedAt(Clock.systemUTC().millis());
     SnapshotClient client = new SnapshotClient(daemon, err());
-    SnapshotContent content = tables.addAllTables(client.read()).build();
+    List<String> losses = client.losses();
+    if (!losses.isEmpty() && !writesToOutput() && Files.isRegularFile(file)) {
+      throw afterLoss(file + " isn't replaced", losses);
+    }
+    SnapshotContent content =
+        tables.setCluster(client.cluster()).addAllTables(client.read()).build();
     SnapshotFile.write(file, content);
+    if (!losses.isEmpty()) {
+      throw afterLoss("The snapshot is written, but may lack data", losses);
+    }
     if (json()) {
-      printJson(described(content));
+      messages().append(text(described(content))).flush();
       return;
     }
-    say("Saved %s to %s.".formatted(counts(content), file));
+    say("Saved %s to %s.".formatted(counts(content), writesToOutput() ? "standard output" : file));
     new TreeMap<>(OPTIONS)
         .forEach(
             (table, option) -> {
@@ -121,6 +151,14 @@ public final class SnapshotCommand extends ClientCommand {
                 say("It has no %s, because this daemon lacks %s.".formatted(table, option));
               }
             });
+  }
+
+  private static CommandFailure afterLoss(String outcome, List<String> losses) {
+    return new CommandFailure(
+        ExitCode.NO,
+        Printable.text(
+            "%s, because the daemon has lost tables that no other host has brought back. Start the other hosts, or restore the last good snapshot. To accept the data as it is then, delete or move: %s"
+                .formatted(outcome, String.join(" ", losses))));
   }
 
   private static String counts(SnapshotContent content) {
@@ -144,8 +182,9 @@ public final class SnapshotCommand extends ClientCommand {
       return;
     }
     say(
-        "%s is whole. It was saved at %s, and has %s."
-            .formatted(file, savedAt(content), counts(content)));
+        "%s is whole. It was saved at %s%s, and has %s."
+            .formatted(
+                SnapshotFile.source(file), savedAt(content), origin(content), counts(content)));
     Table highest = new Table("TABLE", "HIGHEST EPOCH OR INDEX");
     Table entries = new Table("TABLE", "NAME", "CONTENT");
     for (SnapshotPart table : content.getTablesList()) {
@@ -161,8 +200,16 @@ public final class SnapshotCommand extends ClientCommand {
     return Instant.ofEpochSecond(content.getSavedAt() / 1_000).toString();
   }
 
+  private static String origin(SnapshotContent content) {
+    return content.getCluster().isEmpty() ? "" : " from the cluster " + content.getCluster();
+  }
+
   private static ObjectNode described(SnapshotContent content) {
-    ObjectNode json = JsonTree.NODES.objectNode().put("savedAt", savedAt(content));
+    ObjectNode json =
+        JsonTree.NODES
+            .objectNode()
+            .put("savedAt", savedAt(content))
+            .put("cluster", content.getCluster());
     ObjectNode tables = json.putObject("tables");
     for (SnapshotPart table : content.getTablesList()) {
       ArrayNode entries =
@@ -181,6 +228,14 @@ public final class SnapshotCommand extends ClientCommand {
 
   private void restore(DaemonClient daemon, SnapshotContent content) {
     SnapshotClient client = new SnapshotClient(daemon, err());
+    if (!origin(content).isEmpty() && !content.getCluster().equals(client.cluster())) {
+      String own = client.cluster().isEmpty() ? "names none" : "is in " + client.cluster();
+      err()
+          .println(
+              Printable.text(
+                  "ring-daemon: The snapshot is%s, and this daemon %s."
+                      .formatted(origin(content), own)));
+    }
     RestoreReport plan = withHint("Nothing was changed.", () -> plan(client, content));
     RestoreReport report =
         dryRun
@@ -192,7 +247,13 @@ public final class SnapshotCommand extends ClientCommand {
       if (json()) {
         printJson(report.json().put("dryRun", false));
       } else {
-        say("Restored the snapshot of %s: %s.".formatted(savedAt(content), report.counts()));
+        say(
+            "Restored %sthe snapshot of %s%s: %s."
+                .formatted(
+                    only.isEmpty() ? "" : "a part of ",
+                    savedAt(content),
+                    origin(content),
+                    report.counts()));
       }
     } else if (!json()) {
       say(
@@ -244,6 +305,11 @@ public final class SnapshotCommand extends ClientCommand {
   }
 
   private void say(String line) {
-    out().println(Printable.text(line));
+    messages().println(Printable.text(line));
+  }
+
+  /** They must not get into a snapshot on standard output. */
+  private PrintWriter messages() {
+    return writesToOutput() ? err() : out();
   }
 }

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,29 +40,39 @@ final class SnapshotFile {
 
   private SnapshotFile() {}
 
-  /** Replaces the file in one step. Only its owner can read it. */
+  /** Whether the name stands for standard input or output. */
+  static boolean isStandardStream(Path file) {
+    return file.toString().matches("-|/dev/std(in|out)|/(dev|proc/self)/fd/[01]");
+  }
+
+  /** For messages about a snapshot that is read. */
+  static String source(Path file) {
+    return isStandardStream(file) ? "Standard input" : file.toString();
+  }
+
+  /**
+   * Replaces a regular file in one step, so that only its owner can read it. Also writes to a pipe.
+   */
   static void write(Path file, SnapshotContent content) {
     try {
-      if (Files.exists(file) && !Files.isRegularFile(file)) {
+      if (isStandardStream(file)) {
+        writeTo(System.out, content);
+        if (System.out.checkError()) {
+          throw failure(
+              "Can't write the snapshot to standard output: its reader has ended, or the disk is full.");
+        }
+      } else if (Files.isDirectory(file)) {
         throw failure(file + " isn't a regular file. Name the file to write.");
+      } else if (Files.exists(file) && !Files.isRegularFile(file)) {
+        try (OutputStream pipe = Files.newOutputStream(file, StandardOpenOption.WRITE)) {
+          writeTo(pipe, content);
+        }
+      } else {
+        Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
+        Path temporary =
+            Files.createTempFile(Objects.requireNonNull(target.getParent()), ".snapshot", ".tmp");
+        AtomicFile.replace(target, temporary, out -> writeTo(out, content), unchanged -> {});
       }
-      CRC32C checksum = new CRC32C();
-      content.writeTo(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
-      String line =
-          "ring-daemon snapshot %d length=%d crc32c=%08x"
-                  .formatted(VERSION, content.getSerializedSize(), checksum.getValue())
-              + '\n';
-      Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
-      Path temporary =
-          Files.createTempFile(Objects.requireNonNull(target.getParent()), ".snapshot", ".tmp");
-      AtomicFile.replace(
-          target,
-          temporary,
-          out -> {
-            out.write(line.getBytes(StandardCharsets.US_ASCII));
-            content.writeTo(out);
-          },
-          unchanged -> {});
     } catch (NoSuchFileException missing) {
       throw failure(
           "Can't write %s: its directory doesn't exist. Create or mount it.".formatted(file));
@@ -70,8 +81,20 @@ final class SnapshotFile {
     }
   }
 
-  static SnapshotContent read(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
+  private static void writeTo(OutputStream out, SnapshotContent content) throws IOException {
+    CRC32C checksum = new CRC32C();
+    content.writeTo(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
+    String line =
+        "ring-daemon snapshot %d length=%d crc32c=%08x"
+                .formatted(VERSION, content.getSerializedSize(), checksum.getValue())
+            + '\n';
+    out.write(line.getBytes(StandardCharsets.US_ASCII));
+    content.writeTo(out);
+  }
+
+  static SnapshotContent read(Path path) {
+    String file = source(path);
+    try (InputStream in = isStandardStream(path) ? System.in : Files.newInputStream(path)) {
       Matcher proof = PROOF.matcher(afterVersion(file, in));
       if (!proof.matches() || Integer.parseInt(proof.group(1)) > MAX_BYTES) {
         throw damaged(file, "its first line can't be read");
@@ -107,7 +130,7 @@ final class SnapshotFile {
   }
 
   /** Reads the first line, and returns what follows the version. */
-  private static String afterVersion(Path file, InputStream in) throws IOException {
+  private static String afterVersion(String file, InputStream in) throws IOException {
     StringBuilder line = new StringBuilder();
     for (int next = in.read();
         next >= 0 && next != '\n' && line.length() < MAX_LINE;
@@ -128,7 +151,7 @@ final class SnapshotFile {
     return kind.group(2);
   }
 
-  private static CommandFailure damaged(Path file, String why) {
+  private static CommandFailure damaged(String file, String why) {
     return failure(
         "%s is damaged: %s. Use another copy, or an earlier snapshot.".formatted(file, why));
   }

@@ -59,6 +59,7 @@ class DocumentedCommandsIT {
     except(
         "ring-daemon snapshot restore ",
         "would change the leader under other commands: SnapshotIT");
+    except(" gpg --encrypt ", "needs a key; KeptDataIT has the pipes");
     except("^systemctl ", "needs systemd");
     except("^(docker|podman|skopeo) ", "needs a container runtime");
     except("^ *consul ", "needs Consul: LocksIT");

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.table.internal.FileHeader;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,5 +107,55 @@ class KeptDataIT {
         SOON,
         node.name + " has " + item,
         () -> node.json(POOL).at("/items/0/item").asString("").equals(item));
+  }
+
+  @Test
+  void aTableThatMayNotBeReadPreventsTheStartAndStays() throws Exception {
+    try (Cluster daemons = EmbeddedDaemon.cluster(1, folder);
+        Programs programs = new Programs(daemons, folder)) {
+      cluster = daemons;
+      DaemonProcess node = cluster.nodes.get(0);
+      setList(node, "door");
+      node.terminate();
+      assertThat(node.end()).isZero();
+      Path table = Files.setPosixFilePermissions(node.dataDir.resolve("default.pools"), Set.of());
+      String withoutRootsRights =
+          Files.isReadable(table)
+              ? "setpriv --inh-caps=-all --bounding-set=-dac_override,-dac_read_search "
+              : "";
+
+      String refused =
+          programs.run(
+              node,
+              withoutRootsRights
+                  + "ring-daemon run --http=127.0.0.1:%d --set=memberlist.bind_port=%d --data-dir=%s"
+                      .formatted(node.httpPort, node.gossipPort, node.dataDir));
+
+      assertThat(refused).startsWith("1 ").contains("may not read default.pools in");
+      assertThat(programs.run(node, refused.replaceFirst("(?s).*Run as root: ([^\n]*).*", "$1")))
+          .isEqualTo("0 ");
+      node.start();
+      awaitList(node, "door");
+    }
+  }
+
+  @Test
+  void aDeletedPoolComesBackThroughPipes() throws Exception {
+    try (Cluster daemons = EmbeddedDaemon.cluster(1, folder);
+        Programs programs = new Programs(daemons, folder)) {
+      cluster = daemons;
+      DaemonProcess node = cluster.nodes.get(0);
+      setList(node, "door");
+      assertThat(programs.run(node, "ring-daemon snapshot save - | gzip >saved.gz"))
+          .contains("1 pool", "to standard output");
+      node.change("DELETE", POOL, "");
+
+      assertThat(
+              programs.run(
+                  node, "gunzip <saved.gz | ring-daemon snapshot restore - --only=pools/cameras"))
+          .startsWith("0 ")
+          .contains("1 new");
+      awaitList(node, "door");
+    }
   }
 }

@@ -58,7 +58,11 @@ class SnapshotsTest {
     daemon =
         Startup.start(
             LoopbackConfig.of(
-                folder, name, "locks.enabled=" + locks, "server.auth_file=" + accounts),
+                folder,
+                name,
+                "locks.enabled=" + locks,
+                "memberlist.cluster_label=" + name,
+                "server.auth_file=" + accounts),
             true);
   }
 
@@ -263,5 +267,42 @@ class SnapshotsTest {
 
     assertThat(snapshot("save").out()).contains("2 keys");
     assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofSeconds(14));
+  }
+
+  @Test
+  void aPartIsRestoredAloneAndNobodyIsElected() throws Exception {
+    done("PUT /api/v1/pools/meters", "{'count': 1}");
+    done("PUT /v1/kv/shop/a", "kept");
+    snapshot("save");
+    for (String path : List.of("api/v1/pools/meters", "api/v1/jobs/daily", "v1/kv/shop/a")) {
+      done("DELETE /" + path, "");
+    }
+    done("PUT /v1/kv/setting", "new");
+    JsonNode otherPool = done("GET /api/v1/pools/cameras", "");
+    JsonNode epoch = done("GET /api/v1/rings/default", "").path("epoch");
+
+    assertThat(snapshot("restore").err()).contains("--only=");
+    assertThat(snapshot("restore", "--only=meters").code()).isEqualTo(2);
+    Outcome missing = snapshot("restore", "--only=keys/shop/", "--only=pools/meter");
+    assertThat(missing.code()).isEqualTo(1);
+    assertThat(missing.err()).contains("doesn't have pools/meter.");
+    assertThat(snapshot("restore", "--only=pools/meters", "--only=keys/shop/", "--replace").out())
+        .contains("2 new, 0 replaced");
+
+    assertThat(done("GET /api/v1/pools/meters", "").path("items")).hasSize(1);
+    assertThat(value("shop/a") + " " + value("setting")).isEqualTo("kept new");
+    assertThat(done("GET /api/v1/pools/cameras", "")).isEqualTo(otherPool);
+    assertThat(snapshot("restore", "--only=jobs/daily").out()).contains("1 new");
+    assertThat(done("GET /api/v1/rings/default", "").path("epoch")).isEqualTo(epoch);
+  }
+
+  @Test
+  void itNamesItsCluster() throws Exception {
+    stop();
+    start("second", true);
+
+    assertThat(snapshot("inspect").out()).contains("from the cluster first");
+    assertThat(snapshot("restore", "--dry-run").err())
+        .contains("from the cluster first, and this daemon is in second");
   }
 }
