@@ -88,11 +88,15 @@ public record JobEntry(Job job) implements EntryMap.Entry<JobEntry> {
             * (1
                 + (job.hasRefusal() ? 1 : 0)
                 + (job.hasOverlap() ? 1 : 0)
+                + (job.hasPeriods() ? 1 : 0)
                 + job.getRunsCount()
                 + job.getSkipsCount()
                 + 2 * job.getUndeliveredCount());
   }
 
-/** Readers see this on the page of a key. */
-@Override public String toString() { return "JobEntry[job=" + RunReasons.masked(job) + "]"; }
+  /** Readers see this on the page of a key. */
+  @Override
+  public String toString() {
+    return "JobEntry[job=" + RunReasons.masked(job) + "]";
+  }
 }

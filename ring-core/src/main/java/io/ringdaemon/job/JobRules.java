@@ -160,6 +160,9 @@ public final class JobRules {
                         : it)
             .map(it -> JobAccounts.noted(it, request, now, silent))
             .orElseGet(() -> begin(job, request, now));
+    if (!silent) {
+      result = PeriodChanges.noted(result, job, request, now);
+    }
     return DueTimes.hasWrongClock(job, request, now)
         ? result.toBuilder().setWarning(WRONG_CLOCK).build()
         : result;

@@ -23,7 +23,7 @@ final class Skips {
    * A skip is counted at most this often. Each change of a job restarts its {@link RunTimers}, so
    * this must be longer than it takes to notice a silent run.
    */
-  private static final long MIN_SKIP_INTERVAL = 10_000;
+  static final long MIN_SKIP_INTERVAL = 10_000;
 
   private static final long MAX_SKIP_INTERVAL = 50_000;
 
@@ -53,7 +53,7 @@ final class Skips {
     if (job.getPaused()) {
       return Optional.of(paused());
     }
-    Optional<JobSkip.Builder> conflict = conflict(job, request);
+    Optional<JobSkip.Builder> conflict = conflict(job, request, now);
     if (conflict.isPresent()) {
       return conflict;
     }
@@ -69,8 +69,21 @@ final class Skips {
     return why.map(reason -> of(Cause.TOO_SOON, reason).setUnserved(costsRun));
   }
 
-  private static Optional<JobSkip.Builder> conflict(Job job, JobRequest request) {
-    if (job.getEvery() != request.getEvery() && !isChangeOfPeriod(job, request)) {
+  private static Optional<JobSkip.Builder> conflict(Job job, JobRequest request, long now) {
+    String asking = request.getRun().getApplication();
+    if (PeriodChanges.isDeploy(job, request, now)) {
+      return Optional.empty();
+    }
+    if (PeriodChanges.differs(job, request)) {
+      return Optional.of(
+          of(
+                  Cause.CONFLICT,
+                  "A process of %s with a period of %s didn't run the job, because another one keeps asking for it with %s. Give each job its own name, or finish the deploy that changes the period."
+                      .formatted(
+                          asking, Turns.text(request.getEvery()), Turns.text(job.getEvery())))
+              .setApplication(asking));
+    }
+    if (job.getEvery() != request.getEvery()) {
       return Optional.of(
           of(
               Cause.CONFLICT,
@@ -81,7 +94,6 @@ final class Skips {
                           ? "a service"
                           : "one with --every=" + Turns.text(job.getEvery()))));
     }
-    String asking = request.getRun().getApplication();
     return Turns.otherApplication(job, request)
         .map(
             other ->
@@ -90,19 +102,6 @@ final class Skips {
                         "The application %s didn't run the job, because %s has one with the same name. Give each job its own name, unless the application is being renamed."
                             .formatted(asking, other))
                     .setApplication(asking));
-  }
-
-  /** Whether another process of the same application has taken the last turn, as in a deploy. */
-  private static boolean isChangeOfPeriod(Job job, JobRequest request) {
-    JobRun asking = request.getRun();
-    return JobRules.isCronJob(job)
-        && !asking.getApplication().isEmpty()
-        && DueTimes.lastTurn(job)
-            .filter(
-                last ->
-                    last.getApplication().equals(asking.getApplication())
-                        && !Turns.asksAgain(last, asking))
-            .isPresent();
   }
 
   /** Why it is a skip that the last run began less than a turn ago; empty if it is none. */

@@ -104,7 +104,7 @@ public final class TrustedClock implements InstantSource {
   @Override
   public Instant instant() {
     Instant clock = world.now();
-    Instant expected = Instant.ofEpochSecond(reference, world.nanoTime());
+    Instant expected = Instant.ofEpochSecond(reference, elapsedNanos());
     return agree(clock.getEpochSecond(), expected.getEpochSecond()) ? clock : expected;
   }
 
@@ -330,10 +330,14 @@ public final class TrustedClock implements InstantSource {
   }
 
   private long clock() {
-    return world.now().minusNanos(world.nanoTime()).plusMillis(500).getEpochSecond();
+    return world.now().minusNanos(elapsedNanos()).plusMillis(500).getEpochSecond();
   }
 
   private long elapsed() {
-    return Math.floorDiv(world.nanoTime(), 1_000_000_000L);
+    return Math.floorDiv(elapsedNanos(), 1_000_000_000L);
+  }
+
+  private long elapsedNanos() {
+    return world.nanoTime() + store.suspendedNanos().getAsLong();
   }
 }

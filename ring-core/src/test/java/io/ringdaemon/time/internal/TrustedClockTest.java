@@ -6,6 +6,7 @@ import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.time.internal.ClockReading.Basis;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -149,5 +150,21 @@ class TrustedClockTest {
     time.runFor(Duration.ofMinutes(1));
     clock.tick(hadPeers);
     assertThat(trusted()).isEqualTo(expected);
+  }
+
+  @Test
+  void aSleepThatTheHostKnowsOfIsNoJump() {
+    AtomicLong slept = new AtomicLong();
+    clock = new TrustedClock(host.world(), new ClockStore(saved, any -> {}, slept::get));
+    hear("peer", 0, Basis.UNCHECKED);
+
+    host.skew(Duration.ofDays(2));
+    slept.set(Duration.ofDays(2).toNanos());
+
+    assertThat(trusted()).isEqualTo(2);
+    clock.tick(true);
+    assertThat(trusted()).isEqualTo(2);
+    assertThat(clock.warnings()).isEmpty();
+    assertThat(clock.trouble()).isEmpty();
   }
 }

@@ -23,7 +23,10 @@ public final class ClockFile {
   /** Reads the file; blocks. */
   public static ClockStore open(DataDir dir) {
     Path file = dir.resolve("clock");
-    return new ClockStore(read(dir, file), saved -> dir.write(file, () -> line(saved)));
+    return new ClockStore(
+        read(dir, file),
+        saved -> dir.write(file, () -> line(saved)),
+        new SuspendedTime(System::currentTimeMillis, Path.of("/proc/uptime")));
   }
 
   private static Optional<ClockStore.Saved> read(DataDir dir, Path file) {

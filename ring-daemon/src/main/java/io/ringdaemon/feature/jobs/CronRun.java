@@ -17,8 +17,8 @@ import java.util.Map;
  * Runs a cron job if it is this host's turn. Once begun, the command runs to its end, whatever
  * happens to the daemon.
  *
- * @param byHand whether a refusal is an error. Otherwise it is silent, because cron mails all
- *     output
+ * @param byHand whether a refusal is an error. Otherwise it is silent unless the daemon warns,
+ *     because cron mails all output
  * @param maxTime the command is stopped after this time
  */
 record CronRun(JobClient job, LeasedWork work, boolean byHand, Duration maxTime) {
@@ -30,8 +30,9 @@ record CronRun(JobClient job, LeasedWork work, boolean byHand, Duration maxTime)
   int run() {
     Answer answer = decision();
     if (!answer.ok() && !byHand) {
-      if (Prompt.errorsGoToTerminal()) {
-        work.say("Not run: " + answer.problem());
+      String warning = Table.field(answer.body(), "warning");
+      if (!warning.isEmpty() || Prompt.errorsGoToTerminal()) {
+        work.say(("Not run: " + answer.problem() + " " + warning).strip());
       }
       return ExitCode.OK;
     }

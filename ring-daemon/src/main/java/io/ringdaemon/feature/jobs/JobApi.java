@@ -1,9 +1,9 @@
 package io.ringdaemon.feature.jobs;
 
-import io.ringdaemon.job.internal.RunReasons;
 import io.ringdaemon.daemon.work.GuardWatch;
 import io.ringdaemon.job.DaylightSaving;
 import io.ringdaemon.job.JobRules;
+import io.ringdaemon.job.internal.RunReasons;
 import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRequest;
@@ -16,6 +16,7 @@ import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.time.LeaseTimes;
+import io.ringdaemon.time.PeerClocks;
 import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.http.HeapBudget;
 import io.ringdaemon.web.http.HttpProblem;
@@ -47,7 +48,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
   private static final Pattern DAYS = Pattern.compile("(\\d{1,3})d");
   private static final Pattern UNIQUE_NAME = Pattern.compile("[!-~]{1,64}");
   private static final String YEAR = "8784h";
-  
+
   private static final int MAX_APPLICATION = 64;
 
   /** A number of ten digits is a time of this century in seconds, and one of 1970 otherwise. */
@@ -330,9 +331,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
   private JobRequest.Builder withResult(Request request, Verb verb) {
     JobRequest.Builder result = of(request, verb);
     JobRun.Builder run =
-        result
-            .getRunBuilder()
-            .setReason(RunReasons.of(request.query().text("reason")));
+        result.getRunBuilder().setReason(RunReasons.of(request.query().text("reason")));
     request
         .query()
         .first("exit_code")
@@ -460,11 +459,34 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
                     "No leader has decided: %s. See \"ring-daemon status\"; the leader needs a version that knows jobs."
                         .formatted(Failures.message(failure)));
               }
-              return response(request.build(), decided);
+              return response(request.build(), withClockWarning(request, decided));
             });
     var unused = response.whenComplete((sent, clientGone) -> result.cancel(false));
     rings.world().loop().execute(() -> rings.submit(request.build(), wait, result));
     return response;
+  }
+
+  /**
+   * Cron follows the host's clock. While the daemon ignores that clock, it refuses turns that are
+   * due by it.
+   */
+  private JobResult withClockWarning(JobRequest.Builder request, JobResult result) {
+    if (request.getVerb() != Verb.BEGIN || result.getDecision() != JobResult.Decision.REFUSED) {
+      return result;
+    }
+    long ahead =
+        rings
+            .job(request.getName())
+            .map(job -> rings.world().now().toEpochMilli() - job.now())
+            .orElse(0L);
+    long hours = Math.round((double) ahead / Duration.ofHours(1).toMillis());
+    return hours < PeerClocks.FAR.toHours() / 2
+        ? result
+        : result.toBuilder()
+            .setWarning(
+                "This host's clock is %d hours ahead of the time that the daemon has kept, so it isn't used for turns. If it is right, this turn may have no run. See \"ring-daemon status\"."
+                    .formatted(hours))
+            .build();
   }
 
   private static Response response(JobRequest request, JobResult result) {

@@ -87,7 +87,7 @@ final class JobProblems {
               warning(
                   label,
                   what,
-                  "A job didn't run, because another application, a line with another --every, or a service has its name.",
+                  "A job didn't run, because another application, a line or program with another period, or a service has its name.",
                   "If they do different work, give each its own name; if not, the same options. See which: ring-daemon jobs NAME");
           case OVERLAPPED ->
               warning(

@@ -64,4 +64,15 @@ class CronRunTest {
       return body;
     };
   }
+
+  @Test
+  void aRefusalIsPrintedIfTheDaemonWarns() {
+    daemon.answer(
+        BEGIN,
+        409,
+        "{'type':'/problems/job-refused','detail':'Too soon.','warning':'Check the clock.'}");
+
+    assertThat(run(daemon.url()))
+        .matches(it -> it.code() == 0 && it.err().contains("Not run: Too soon. Check the clock."));
+  }
 }

@@ -18,6 +18,7 @@ import io.ringdaemon.web.TextResponse;
 import io.ringdaemon.web.http.Response;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
@@ -212,5 +213,26 @@ class JobApiTest {
     assertThat(post("end?holder=first&stopped"))
         .isCompletedWithValueMatching(it -> it.status() == 204);
     assertThat(post("begin?holder=next")).isCompletedWithValueMatching(it -> it.status() == 200);
+  }
+
+  @Test
+  void aRefusalSaysThatTheHostsClockIsIgnored() {
+    startAndLead();
+    answer("begin?every=24h", 200);
+    assertThat(answer("begin?every=24h", 409).has("warning")).isFalse();
+
+    World kept = node.world();
+    World host =
+        new World(
+            InstantSource.offset(kept.clock(), Duration.ofDays(1)), kept.loop(), kept.chance());
+    node.enter(
+        () ->
+            site =
+                new Site(
+                    new FakeService()
+                        .with(JobsTest.feature(host, new InMemoryKvStore(kept), ring, member))));
+
+    assertThat(answer("begin?every=24h", 409).path("warning").asString())
+        .contains("24 hours ahead");
   }
 }
