@@ -2,6 +2,7 @@ package io.ringdaemon.web;
 
 import io.ringdaemon.ring.Ring;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -44,6 +45,14 @@ public interface DaemonState {
    * so that waiting requests don't accumulate.
    */
   CompletionStage<RingStatus> changed(String ring, long index, Duration wait);
+
+  /** The rings in gossip that have this instance, and that this node doesn't show. */
+  default List<OtherRing> otherRings(String instance) {
+    return List.of();
+  }
+
+  /** {@code hosts}: some running daemons that have the ring with this key. */
+  record OtherRing(String key, List<String> hosts) {}
 
   /** Why this node doesn't work although it answers HTTP requests; empty if it works. */
   Optional<String> notLive();

@@ -530,7 +530,12 @@ public final class Daemon implements Service {
     return node.gossip().map(it -> GossipView.keys(it.store())).orElse(List.of());
   }
 
-  @Override
+  @Override public List<OtherRing> otherRings(String instance) {
+  Set<String> shown = rings.values().stream().map(ring -> ring.store().key()).collect(Collectors.toSet());
+  return node.gossip().stream().flatMap(it -> GossipView.ringsWith(it, instance).stream()).filter(ring -> !shown.contains(ring.key())).toList();
+}
+
+@Override
   public Optional<GossipStatus> gossip() {
     return node.gossip().map(it -> GossipView.status(it.store()));
   }

@@ -1,5 +1,7 @@
 package io.ringdaemon.daemon.assembly;
 
+import io.ringdaemon.daemon.runtime.Gossip;
+import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.replica.Message;
 import io.ringdaemon.gossip.replica.Replica;
 import io.ringdaemon.gossip.replica.Update;
@@ -9,15 +11,22 @@ import io.ringdaemon.gossip.store.Percentiles;
 import io.ringdaemon.internal.ComputedList;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.Mergeable;
+import io.ringdaemon.kv.Quota;
+import io.ringdaemon.model.RingDesc;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.web.DaemonState.OtherRing;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.KeyStatus;
 import io.ringdaemon.web.MessageStatus;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /** The gossip store as pages see it. Any thread, but for {@link #delete}. */
 final class GossipView {
@@ -25,6 +34,8 @@ final class GossipView {
 
   /** A larger value is never encoded or printed as a whole. */
   private static final int PART_BYTES = 32 << 10;
+
+  private static final int MAX_HOSTS = 3;
 
   private GossipView() {}
 
@@ -48,6 +59,31 @@ final class GossipView {
         keyValue.updated(),
         keyValue.value().isDeleted() && keyValue.generation() > 0,
         new ComputedList<>(parts.size(), i -> codec.text(parts.get(i).value())));
+  }
+
+  /** The rings of daemons and of other programs that have this instance. */
+  static List<OtherRing> ringsWith(Gossip gossip, String instance) {
+    Set<NodeLife> running =
+        gossip.mesh().peers().stream()
+            .filter(peer -> peer.state().reachable())
+            .map(Peer::id)
+            .collect(Collectors.toSet());
+    List<OtherRing> found = new ArrayList<>();
+    for (Replica.KeyValue<?> stored : gossip.store().keyValues()) {
+      if (stored.key().codec().quota() != Quota.APPLICATIONS
+          && stored.value() instanceof RingDesc ring
+          && ring.entry(instance).filter(it -> !it.isTombstone()).isPresent()) {
+        List<String> hosts =
+            ring.instances().stream()
+                .map(it -> it.origin().node())
+                .filter(running::contains)
+                .map(NodeLife::name)
+                .limit(MAX_HOSTS)
+                .toList();
+        found.add(new OtherRing(stored.key().name(), hosts));
+      }
+    }
+    return found;
   }
 
   static GossipStatus status(GossipKvStore store) {

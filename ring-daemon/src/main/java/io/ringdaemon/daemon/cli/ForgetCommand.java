@@ -60,7 +60,10 @@ final class ForgetCommand extends ClientCommand {
           "The ring and the instances. A single word is an instance of the only ring of daemons.")
   private List<String> words = List.of();
 
-  @Option(names = "--all-rings", description = "Forget in all rings.")
+  @Option(
+      names = "--all-rings",
+      description =
+          "Forget in all rings of this daemon. Fails if an ID stays in a ring of other hosts.")
   private boolean allRings;
 
   @Option(names = "--all-unhealthy", description = "Forget all instances that are down or failing.")
@@ -184,7 +187,38 @@ final class ForgetCommand extends ClientCommand {
       }
     }
     progress.clear();
+    if (allRings) {
+      for (String id : ids) {
+        if (failures.addAll(leftElsewhere(daemon, id))) {
+          absent.remove(id);
+        }
+      }
+    }
     return report(forgotten, absent, failures);
+  }
+
+  /**
+   * A sentence for each ring of other hosts that has the instance. An older daemon can't tell, and
+   * a limited account isn't told.
+   */
+  private static List<String> leftElsewhere(DaemonClient daemon, String id) {
+    Answer answer = daemon.get("/api/v1/instances/" + PercentEncoding.encode(id) + "/other-rings");
+    if (answer.absent() || answer.status() == 403) {
+      return List.of();
+    }
+    List<String> left = new ArrayList<>();
+    for (JsonNode ring : answer.orFail().body().path("rings")) {
+      List<String> hosts = ring.path("hosts").valueStream().map(JsonNode::asString).toList();
+      String remedy =
+          hosts.isEmpty()
+              ? "Repeat this on a host that has it. If none has, delete that key on the page /memberlist."
+              : "Repeat this on " + String.join(" or ", hosts) + ".";
+      left.add(
+          Printable.text(
+              "%s is still in the ring with the key \"%s\", which this daemon doesn't have. %s"
+                  .formatted(id, Table.field(ring, "key"), remedy)));
+    }
+    return left;
   }
 
   private void askAboutHealthy(JsonNode view, List<String> ids) {

@@ -496,6 +496,8 @@ final class OpenApiTest {
     partitionCalls(calls);
     featureCalls(calls);
     calls.add(new Call("GET /api/v1/members", "/api/v1/members"));
+    calls.add(
+        new Call("GET /api/v1/instances/{id}/other-rings", "/api/v1/instances/a/other-rings"));
     String join = "POST /api/v1/members/join";
     calls.add(
         new Call(join, "/api/v1/members/join", Map.of(), "{\"addresses\":[\"h:1\",\"h:2\"]}"));
@@ -627,5 +629,12 @@ final class OpenApiTest {
         new Call("DELETE " + candidate, "/api/v1/elections/e/candidates/c?incarnation=i"),
         new Call("DELETE " + election, "/api/v1/elections/e"),
         new Call("DELETE " + election, "/api/v1/elections/none"));
+  }
+
+  @Test
+  void epochsHave64Bits() {
+    assertThat(document.findValues("epoch"))
+        .isNotEmpty()
+        .allSatisfy(schema -> assertThat(schema.path("format").asString("")).isEqualTo("int64"));
   }
 }

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.process.BoundedRun;
 import io.ringdaemon.daemon.process.ProcessGroup;
 import java.nio.file.Files;
@@ -31,6 +32,30 @@ class FencingIT {
             Map.of(),
             Duration.ofSeconds(60));
     assertThat(outcome.output()).isEqualTo("run by 8|8");
+    assertThat(outcome.code()).isZero();
+  }
+
+  @Test
+  void itRunsInPostgresqlWithTheEpochsOfJobs() throws Exception {
+    assumeTrue(
+        ProcessGroup.find("pg_virtualenv", System.getenv("PATH")).isPresent(),
+        "no PostgreSQL here: apt-get install postgresql");
+    String sql = Docs.block("elections.md", "sql").replaceAll("\\b[78]\\b", "179872508699$0");
+    Path script = Files.writeString(folder.resolve("fence.sql"), sql);
+
+    BoundedRun.Ended outcome =
+        BoundedRun.run(
+            List.of(
+                "pg_virtualenv",
+                "-t",
+                "psql",
+                "-XAtq",
+                "--set=ON_ERROR_STOP=1",
+                "--file=" + script),
+            Map.of("PGPORT", Integer.toString(FreePorts.one()), "LC_ALL", "C"),
+            Duration.ofMinutes(3));
+
+    assertThat(outcome.output()).contains("run by 1798725086998|1798725086998");
     assertThat(outcome.code()).isZero();
   }
 }

@@ -93,6 +93,10 @@ final class NodeApi {
         200, new Members(service.snapshot().members().stream().map(Member::of).toList()));
   }
 
+  Response otherRings(Request request) {
+    return Json.response(200, Map.of("rings", service.otherRings(request.pathParam("id"))));
+  }
+
   CompletionStage<Response> join(Request request) {
     List<@Nullable String> addresses = Json.read(request.body().text(), Join.class).addresses();
     if (addresses == null || addresses.isEmpty() || addresses.size() > MAX_ADDRESSES) {

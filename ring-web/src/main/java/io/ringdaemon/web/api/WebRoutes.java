@@ -146,6 +146,7 @@ public final class WebRoutes {
         .get("/api/v1/openapi.json", now(document::json))
         .get("/problems/{type}", now(OpenApi::problem))
         .get("/api/v1/health", now(new HealthApi(service)::health))
+        .get("/api/v1/instances/{id}/other-rings", now(node::otherRings))
         .get("/api/v1/members", now(node::members))
         .post("/api/v1/members/join", node::join)
         .post("/api/v1/leave", now(node::leave))
