@@ -79,6 +79,7 @@ def check_limited_namespaces() -> None:
     check(upgrade(limited) == (own, [after]), "an upgrade keeps that token")
     _, [during, after] = upgrade(unlimited)
     check(line in during and own not in after, "a token that is replaced works until the applications have the new one")
+    check(upgrade(limited)[0] != own, "a namespace that was removed doesn't get its old token back")
 
 
 def check_refusals() -> None:

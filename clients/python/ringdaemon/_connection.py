@@ -129,7 +129,9 @@ class _Connection:
         with contextlib.suppress(OSError, http.client.HTTPException, ValueError, LookupError, TypeError):  # it may come from a proxy
             body = json.loads(response.read(10_000))
             detail, problem = body["detail"], body
-        if response.status == 401:
+        if response.status == 401 and self._daemon.token:
+            detail = f"{detail} The token must be in the daemon's server.auth_file."
+        elif response.status == 401:
             detail = f"{detail} Pass a token, set RING_DAEMON_TOKEN_FILE, or add this user to the group ring-daemon-workers."
         return _RequestError(f"{self._daemon.url} answers {response.status}: {detail}", response.status, problem)
 

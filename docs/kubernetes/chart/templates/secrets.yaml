@@ -41,6 +41,12 @@ The secrets are hooks, because a rollback would restore the keys and tokens in a
 {{- range list "operator" "worker" }}
 {{- $accounts = append $accounts (printf "%s token %s sha256:%s" . . (get $files (print . ".token") | b64dec | trim | sha256sum)) }}
 {{- end }}
+{{- /* Otherwise a namespace that is added again would get its old token back. */}}
+{{- range keys $files }}
+{{- if and (regexMatch "^namespace[.].+[.]token$" .) (not (hasKey $limited (trimPrefix "namespace." . | trimSuffix ".token"))) }}
+{{- $_ := unset $files . }}
+{{- end }}
+{{- end }}
 {{- range $namespace, $prefixes := $limited }}
 {{- $file := printf "namespace.%s.token" $namespace }}
 {{- $own := get $files $file | default (randBytes 32 | b64enc) }}

@@ -23,7 +23,7 @@
 <a href="${link.href()}" aria-current="${link.here() ? "page" : null}"><bdi>${link.text()}</bdi>@if(!link.alarm().isEmpty()) <span class="badge ${link.style()}">${link.alarm()}</span>@endif</a>
 @endfor
 </nav>
-@if(!frame.visitor().mayChange())<a class="sign-in" href="${"/sign-in"}" title="Enter an operator's token as the password, with any user name.">Sign in</a>@endif
+@if(frame.visitor().maySignIn())<a class="sign-in" href="${"/sign-in"}" title="Enter an operator's token as the password, with any user name.">Sign in</a>@endif
 </header>
 <p class="stale" id="stale" role="alert" hidden></p>
 <main id="main">

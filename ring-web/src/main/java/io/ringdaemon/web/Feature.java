@@ -5,6 +5,7 @@ import io.ringdaemon.web.http.Router;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -35,6 +36,13 @@ public interface Feature {
 
   /** Empty while there is nothing to show. Called for every page, so it must be cheap. */
   Optional<Summary> summary();
+
+  /**
+   * What {@code status} shows an account that may use only these names. It must mention no others.
+   */
+  default List<Finding> findingsFor(Predicate<String> mayUse) {
+    return List.of();
+  }
 
   /** Adds its routes, among them its {@code FeaturePage}. Called once. */
   void routes(Router router, DaemonState state);

@@ -2,6 +2,7 @@ package io.ringdaemon.web;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -23,6 +24,8 @@ public record Finding(
     String command,
     Set<String> hosts,
     Details details) {
+  private static final int MAX_NAMES = 10;
+
   /** Where to learn more: a page for browsers, and a command for terminals. Either may be empty. */
   public record Details(String href, String command) {
     static final Details NONE = new Details("", "");
@@ -76,6 +79,15 @@ public record Finding(
   /** Something that may be as intended. It changes neither health nor alerts. */
   public static Finding notice(String what, String effect, String action) {
     return new Finding(Level.NOTICE, "", what, effect, action);
+  }
+
+  /** Tells a limited account what it has of one kind, such as "pools". Empty without names. */
+  public static Optional<Finding> inventory(String kind, List<String> names) {
+    String first = String.join(", ", names.subList(0, Math.min(MAX_NAMES, names.size())));
+    String more = names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "";
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(notice("This account's %s: %s%s.".formatted(kind, first, more), "", ""));
   }
 
   /** False for a {@link #notice}. */

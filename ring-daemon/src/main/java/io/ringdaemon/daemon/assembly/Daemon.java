@@ -94,6 +94,7 @@ public final class Daemon implements Service {
   private final Parts parts;
   private final Optional<ForgetCheck> forgetCheck;
   private final Optional<RotationWatch> rotation;
+  private final Optional<AccountWatch> accounts;
   private final CompletableFuture<Void> ringsLoaded;
   private final Optional<ClusterSearch> search;
   private final ClientTasks changes;
@@ -153,6 +154,15 @@ public final class Daemon implements Service {
                         it.store().courier(),
                         it.mesh()::keys,
                         this::voters));
+    this.accounts =
+        node.gossip()
+            .map(
+                it ->
+                    new AccountWatch(
+                        node.world(),
+                        it.mesh(),
+                        it.store().courier(),
+                        () -> AccountWatch.Report.of(credentials.accounts(), config().server())));
     node.gossip().ifPresent(it -> answerJoiningHosts(it.store().courier()));
   }
 
@@ -163,6 +173,7 @@ public final class Daemon implements Service {
             SharedOptions.of(config())
                 .filter(options -> question.length == 0)
                 .map(this::withVotersInUse)
+                .map(options -> options.withSignIn(accounts.orElseThrow().readersSignIn()))
                 .ifPresent(options -> courier.send(from, SharedOptions.TOPIC, options.encode())));
   }
 
@@ -369,7 +380,8 @@ public final class Daemon implements Service {
   private List<Feature.Summary> summaries() {
     return Stream.concat(
             features.stream().flatMap(feature -> feature.summary().stream()),
-            configFindings().stream())
+            Stream.concat(
+                configFindings().stream(), accounts.flatMap(AccountWatch::summary).stream()))
         .toList();
   }
 
@@ -530,12 +542,17 @@ public final class Daemon implements Service {
     return node.gossip().map(it -> GossipView.keys(it.store())).orElse(List.of());
   }
 
-  @Override public List<OtherRing> otherRings(String instance) {
-  Set<String> shown = rings.values().stream().map(ring -> ring.store().key()).collect(Collectors.toSet());
-  return node.gossip().stream().flatMap(it -> GossipView.ringsWith(it, instance).stream()).filter(ring -> !shown.contains(ring.key())).toList();
-}
+  @Override
+  public List<OtherRing> otherRings(String instance) {
+    Set<String> shown =
+        rings.values().stream().map(ring -> ring.store().key()).collect(Collectors.toSet());
+    return node.gossip().stream()
+        .flatMap(it -> GossipView.ringsWith(it, instance).stream())
+        .filter(ring -> !shown.contains(ring.key()))
+        .toList();
+  }
 
-@Override
+  @Override
   public Optional<GossipStatus> gossip() {
     return node.gossip().map(it -> GossipView.status(it.store()));
   }

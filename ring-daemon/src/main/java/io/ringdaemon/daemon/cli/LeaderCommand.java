@@ -110,7 +110,10 @@ final class LeaderCommand extends ClientCommand {
                   obstacle.isEmpty() ? Table.field(candidate, "status") : obstacle));
     }
     if (lines.size() == 1) {
-      lines.add("  It has no candidate.");
+      boolean crashed = Table.field(election.body(), "status").equals("down");
+      lines.add(
+          "  It has no candidate."
+              + (crashed ? " The last ones have crashed: check their logs." : ""));
     }
     return lines;
   }

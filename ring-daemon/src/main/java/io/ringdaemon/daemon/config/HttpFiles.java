@@ -54,7 +54,7 @@ public record HttpFiles(Optional<Tls> tls, Optional<Path> accounts)
     return new Loaded(tls.map(Tls::load), readAccounts());
   }
 
-  Accounts readAccounts() {
+  public Accounts readAccounts() {
     if (accounts.isPresent()) {
       return Accounts.parse(accounts.get().toString(), Secret.read(accounts.get()));
     }

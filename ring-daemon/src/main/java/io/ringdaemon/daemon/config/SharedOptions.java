@@ -10,10 +10,24 @@ import java.util.Set;
 /**
  * The options of the ring {@code default} that must be the same on all hosts. A daemon tells them
  * to a host that joins, whose token may be older (docs/dev/formats.md, "The join token").
+ *
+ * @param readersSignIn whether a new host must not let anybody read without a token
  */
-public record SharedOptions(HashFunction keyHash, int replicationFactor, List<String> voters) {
+public record SharedOptions(
+    HashFunction keyHash, int replicationFactor, List<String> voters, boolean readersSignIn) {
   /** Of the question, which is empty, and of the answer. */
   public static final String TOPIC = "shared-options";
+
+  private static final String SIGN_IN = " sign-in";
+
+  /** Only those of the ring. */
+  public SharedOptions(HashFunction keyHash, int replicationFactor, List<String> voters) {
+    this(keyHash, replicationFactor, voters, false);
+  }
+
+  public SharedOptions withSignIn(boolean needed) {
+    return new SharedOptions(keyHash, replicationFactor, voters, needed);
+  }
 
   /** Empty without that ring. */
   public static Optional<SharedOptions> of(DaemonConfig config) {
@@ -31,11 +45,17 @@ public record SharedOptions(HashFunction keyHash, int replicationFactor, List<St
   public SharedOptions withVoters(List<String> inUse) {
     return Set.copyOf(inUse).equals(Set.copyOf(voters))
         ? this
-        : new SharedOptions(keyHash, replicationFactor, inUse);
+        : new SharedOptions(keyHash, replicationFactor, inUse, readersSignIn);
   }
 
   public byte[] encode() {
-    return (keyHash + " " + replicationFactor + " " + String.join(",", voters)).getBytes(US_ASCII);
+    return (keyHash
+            + " "
+            + replicationFactor
+            + " "
+            + String.join(",", voters)
+            + (readersSignIn ? SIGN_IN : ""))
+        .getBytes(US_ASCII);
   }
 
   /** Empty if it is malformed. Further words are ignored. */
@@ -47,6 +67,12 @@ public record SharedOptions(HashFunction keyHash, int replicationFactor, List<St
     List<String> voters = words[2].isEmpty() ? List.of() : List.of(words[2].split(",", -1));
     return HashFunction.named(words[0])
         .filter(hash -> voters.stream().allMatch(voter -> voter.matches("[\\w.:\\[\\]-]{1,255}")))
-        .map(hash -> new SharedOptions(hash, Integer.parseInt(words[1]), voters));
+        .map(
+            hash ->
+                new SharedOptions(
+                    hash,
+                    Integer.parseInt(words[1]),
+                    voters,
+                    words.length > 3 && (" " + words[3]).startsWith(SIGN_IN)));
   }
 }

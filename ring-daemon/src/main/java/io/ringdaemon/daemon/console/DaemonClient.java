@@ -227,11 +227,15 @@ public final class DaemonClient implements DaemonCaller, StandIns {
   private Answer answer(Call call) {
     Response response = send(call);
     DaemonConnection.Head head = response.head();
+    JsonNode body = json(response);
+    boolean isLimited =
+        Table.field(body, "type")
+            .equals("/problems/account-limited"); // no other token is advised then
     return new Answer(
         head.status(),
-        json(response),
+        body,
         head.header("X-Ring-Index"),
-        Credential.advice(head.status(), daemon.token(), Credential.DIRECTORY));
+        isLimited ? "" : Credential.advice(head.status(), daemon.token(), Credential.DIRECTORY));
   }
 
   private JsonNode json(Response response) {

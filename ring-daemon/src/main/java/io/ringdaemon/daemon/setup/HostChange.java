@@ -83,7 +83,7 @@ final class HostChange {
           }
           control("stop");
           files.setDataAside();
-          files.write(node.cluster(), changes);
+          files.write(node, changes);
           control("start");
           awaitDaemon(joining);
         });
@@ -95,6 +95,10 @@ final class HostChange {
    */
   void update(boolean joining) throws IOException {
     Optional<DaemonConfig> present = presentConfig();
+    node =
+        node.withSignIn(
+            files.readersSignIn() || (force && present.filter(HostChange::hasTeams).isPresent()));
+
     // A repeated init keeps the voters and seeds that it wrote, even if the token has newer ones.
     NodeSetup repeated =
         node.with(files.shared().orElse(node.cluster().shared()))
@@ -124,12 +128,21 @@ final class HostChange {
             tryJoin();
           }
           checkWitness();
-          files.write(node.cluster(), changes);
+          files.write(node, changes);
           control("restart");
           if (isChanged(NodeSetup.CONFIG)) {
             awaitDaemon(tried);
           }
         });
+  }
+
+  /** Replacing such accounts must not open the teams' data to anonymous readers. */
+  private static boolean hasTeams(DaemonConfig present) {
+    try {
+      return present.server().files().readAccounts().hasLimited();
+    } catch (IllegalArgumentException broken) {
+      return false;
+    }
   }
 
   private boolean isChanged(String file) {
@@ -171,7 +184,12 @@ final class HostChange {
     Optional<SharedOptions> present = TrialJoin.run(node, interruption);
     optionsUnconfirmed = present.isEmpty();
     if (present.filter(options -> !options.equals(node.cluster().shared())).isPresent()) {
-      node = node.with(present.get());
+      // A host of the cluster keeps the accounts that it has.
+      boolean mayChangeAccounts = force || !files.belongsTo(node.cluster());
+      node =
+          node.with(present.get())
+              .withSignIn(
+                  node.readersSignIn() || (mayChangeAccounts && present.get().readersSignIn()));
       changes = files.changes(node.files(), force);
     }
   }

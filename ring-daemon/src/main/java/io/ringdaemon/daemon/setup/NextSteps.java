@@ -100,7 +100,11 @@ record NextSteps(NodeSetup node, boolean isService, PrintWriter out) {
     out.printf(
         "  Sign in with any name, and the token in %s as the password.%n",
         node.dir().resolve(Credential.OPERATOR_FILE));
-    if (isService) {
+    if (node.readersSignIn()) {
+      out.printf(
+          "This cluster has its own accounts, so nobody can read here without a token. Copy the further lines of another host's %s to %s.%n",
+          NodeSetup.ACCOUNTS, node.dir().resolve(NodeSetup.ACCOUNTS));
+    } else if (isService) {
       out.printf(
           "Root's commands and jobs need no options. To let another user run jobs: usermod -aG %s USER%n",
           Credential.WORKERS);

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  * @param dir of the files; absolute
  * @param name the node's name
  * @param behindNat whether {@code address} leads to this host, but isn't one of its own
+ * @param readersSignIn whether even clients on this host need a token to read
  */
 record NodeSetup(
     JoinToken cluster,
@@ -41,10 +42,29 @@ record NodeSetup(
     Address address,
     boolean behindNat,
     int httpPort,
-    boolean witness) {
+    boolean witness,
+    boolean readersSignIn) {
   static final String CONFIG = "ring-daemon.yaml";
   static final String KEYS = "gossip.keys";
   static final String ACCOUNTS = "http.auth";
+
+  /** With anonymous readers on this host. */
+  NodeSetup(
+      JoinToken cluster,
+      Path dir,
+      Path dataDir,
+      String name,
+      Address address,
+      boolean behindNat,
+      int httpPort,
+      boolean witness) {
+    this(cluster, dir, dataDir, name, address, behindNat, httpPort, witness, false);
+  }
+
+  NodeSetup withSignIn(boolean needed) {
+    return new NodeSetup(
+        cluster, dir, dataDir, name, address, behindNat, httpPort, witness, needed);
+  }
 
   boolean votes() {
     return cluster.ring().voters().stream()
@@ -53,12 +73,28 @@ record NodeSetup(
 
   NodeSetup with(SharedOptions shared) {
     return new NodeSetup(
-        cluster.with(shared), dir, dataDir, name, address, behindNat, httpPort, witness);
+        cluster.with(shared),
+        dir,
+        dataDir,
+        name,
+        address,
+        behindNat,
+        httpPort,
+        witness,
+        readersSignIn);
   }
 
   NodeSetup withSeeds(List<String> seeds) {
     return new NodeSetup(
-        cluster.withSeeds(seeds), dir, dataDir, name, address, behindNat, httpPort, witness);
+        cluster.withSeeds(seeds),
+        dir,
+        dataDir,
+        name,
+        address,
+        behindNat,
+        httpPort,
+        witness,
+        readersSignIn);
   }
 
   /** The addresses of the seeds but this one. */
@@ -83,7 +119,7 @@ record NodeSetup(
   }
 
   List<Entry> files() {
-    List<Entry> files = new ArrayList<>(secretEntries(cluster));
+    List<Entry> files = new ArrayList<>(secretEntries(cluster, readersSignIn));
     cluster.store().ifPresent(store -> files.addAll(store.files()));
     if (cluster.openPages()) {
       files.addAll(
@@ -93,15 +129,16 @@ record NodeSetup(
     return files;
   }
 
-  static List<Entry> secretEntries(JoinToken cluster) {
+  static List<Entry> secretEntries(JoinToken cluster, boolean readersSignIn) {
     List<Entry> files =
         new ArrayList<>(
-            new SecretFiles(cluster.secrets().key() + "\n", accounts(cluster)).entries());
+            new SecretFiles(cluster.secrets().key() + "\n", accounts(cluster, readersSignIn))
+                .entries());
     files.addAll(SecretFiles.tokens(cluster.secrets()));
     return files;
   }
 
-  private static String accounts(JoinToken cluster) {
+  private static String accounts(JoinToken cluster, boolean readersSignIn) {
     return """
         # Accounts for HTTP: see docs/security.md. The tokens are in %s and %s.
         operator token operator sha256:%s
@@ -113,7 +150,9 @@ record NodeSetup(
             Credential.WORKER_FILE,
             SetupFiles.sha256(cluster.secrets().operator()),
             SetupFiles.sha256(cluster.secrets().worker()),
-            cluster.openPages() ? "# To let everyone read who reaches the port:\n# " : "");
+            cluster.openPages() || readersSignIn
+                ? "# To let everyone read who reaches the port:\n# "
+                : "");
   }
 
   String configuration() {
@@ -134,7 +173,9 @@ record NodeSetup(
       lines.add("  http_listen_address: " + quoted(anyAddress()));
       lines.add("  tls_cert_path: " + quoted(dir.resolve(HostCertificate.FILE)));
       lines.add("  tls_key_path: " + quoted(dir.resolve(HostCertificate.KEY_FILE)));
-      lines.add("  http_beside_https: true");
+      if (!readersSignIn) {
+        lines.add("  http_beside_https: true");
+      }
     }
     lines.add("");
     lines.add("memberlist:");

@@ -118,7 +118,7 @@ final class Rotation {
         present.allKeys().stream().filter(key -> !key.equals(finished.newestKey())).toList();
     try {
       files.write(finished.entries());
-      files.recordRotation(NodeSetup.secretEntries(token), old);
+      files.recordRotation(NodeSetup.secretEntries(token, files.readersSignIn()), old);
       if (daemon.greet().isPresent()) {
         interruption.pause(ACCOUNTS_DELAY);
         awaitKeys(reply -> reply.keys().isPresent() && old.stream().noneMatch(reply::has));

@@ -42,6 +42,7 @@ final class SetupFiles {
   private static final String SHARED = "shared";
   private static final String STORE = "store";
   private static final String RETIRED = "retired";
+  private static final String SIGN_IN = "sign-in";
   private static final int MAX_RETIRED = 32;
   private static final String OLD_DATA = "before-init-";
 
@@ -90,6 +91,11 @@ final class SetupFiles {
   /** The ring's options as {@code init} last wrote them. */
   Optional<SharedOptions> shared() {
     return SharedOptions.decode(recorded.getOrDefault(SHARED, "").getBytes(UTF_8));
+  }
+
+  /** Whether {@code init} has left out anonymous readers. */
+  boolean readersSignIn() {
+    return recorded.containsKey(SIGN_IN);
   }
 
   boolean hasRotated() {
@@ -161,7 +167,8 @@ final class SetupFiles {
     return changes;
   }
 
-  void write(JoinToken cluster, List<Entry> changes) throws IOException {
+  void write(NodeSetup node, List<Entry> changes) throws IOException {
+    JoinToken cluster = node.cluster();
     if (!Files.exists(dir)) {
       Files.createDirectories(
           dir, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -172,6 +179,7 @@ final class SetupFiles {
       recorded.put(entry.name, sha256(entry.text));
     }
     recorded.put(CLUSTER, cluster.label());
+    recorded.compute(SIGN_IN, (key, before) -> node.readersSignIn() ? "true" : null);
     String seeds = cluster.store().isPresent() ? "" : String.join(",", cluster.seeds());
     recorded.putIfAbsent(SEEDS, seeds);
     if (changes.stream().anyMatch(entry -> entry.name.equals(NodeSetup.CONFIG))) {

@@ -142,7 +142,8 @@ final class TrialJoin implements Mesh.Listener {
                       "the hosts have different voters: ",
                       ". If they are being changed, try again. Otherwise give all the same list.")));
     }
-    return answers.values().stream().findFirst();
+    boolean signIn = answers.values().stream().anyMatch(SharedOptions::readersSignIn);
+    return answers.values().stream().findFirst().map(options -> options.withSignIn(signIn));
   }
 
   /** Older daemons answer with the text of their file, which may leave out the port. */

@@ -17,6 +17,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.api.Gauges;
 import io.ringdaemon.web.http.Access;
 import io.ringdaemon.web.http.HttpHandler;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Elections among the processes of applications (docs/leader.md). Each is a pool of one item. */
@@ -77,6 +79,17 @@ public final class ApplicationElections implements Feature, SnapshotSource {
   @Override
   public Optional<Summary> summary() {
     return pages.summary();
+  }
+
+  @Override
+  public List<Finding> findingsFor(Predicate<String> mayUse) {
+    List<ApplicationElection> own =
+        elections().stream().filter(it -> mayUse.test(it.name())).toList();
+    List<Finding> found = new ArrayList<>();
+    own.forEach(it -> it.problem().ifPresent(found::add));
+    Finding.inventory("elections", own.stream().map(ApplicationElection::name).toList())
+        .ifPresent(found::add);
+    return found;
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.ringdaemon.web.http.Access;
 import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
+import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
 import io.ringdaemon.web.page.FeaturePage;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Jobs that run on one host (docs/jobs.md). */
@@ -84,7 +86,7 @@ public final class Jobs implements Feature, SnapshotSource {
   public Optional<Summary> summary() {
     List<JobView> jobs = rings.jobs();
     return jobs.isEmpty()
-            && refused.problem().isEmpty()
+            && refused.problems().isEmpty()
             && rings.leftJobs().isEmpty()
             && rings.members().allMatch(it -> it.obstacle().isEmpty())
         ? Optional.empty()
@@ -93,7 +95,7 @@ public final class Jobs implements Feature, SnapshotSource {
 
   private Summary summary(List<JobView> jobs) {
     List<Finding> problems = new ArrayList<>();
-    refused.problem().ifPresent(problems::add);
+    problems.addAll(refused.problems());
     problems.addAll(rings.leftJobs());
     problems.addAll(JobProblems.ofJobs(jobs));
     rings.rings().forEach(ring -> problems.addAll(JobProblems.ofRing(ring, jobs)));
@@ -105,6 +107,15 @@ public final class Jobs implements Feature, SnapshotSource {
   }
 
   @Override
+  public List<Finding> findingsFor(Predicate<String> mayUse) {
+    List<JobView> own = rings.jobs().stream().filter(job -> mayUse.test(job.name())).toList();
+    List<Finding> found = new ArrayList<>(JobProblems.ofJobs(own));
+    found.addAll(JobNotices.of(own));
+    Finding.inventory("jobs", own.stream().map(JobView::name).toList()).ifPresent(found::add);
+    return found;
+  }
+
+  @Override
   public void routes(Router router, DaemonState state) {
     String job = "/api/v1/jobs/{job}";
     router
@@ -113,10 +124,7 @@ public final class Jobs implements Feature, SnapshotSource {
         .get("/api/v1/jobs", HttpHandler.now(api::list))
         .get(job, HttpHandler.now(api::one))
         .on("GET", job + "/runs/{epoch}/stderr", Access.CHANGE, api::stderr)
-        .on(
-            "DELETE",
-            job,
-            request -> api.change(request, request.pathParam("job"), JobRequest.Verb.REMOVE))
+        .on("DELETE", job, this::remove)
         .post(
             job + "/pause",
             request -> api.change(request, request.pathParam("job"), JobRequest.Verb.PAUSE))
@@ -127,6 +135,14 @@ public final class Jobs implements Feature, SnapshotSource {
         .on("POST", job + "/renew", Access.WORK, api::renew)
         .on("POST", job + "/end", Access.WORK, api::end)
         .on("POST", job + "/fail", Access.WORK, api::fail);
+  }
+
+  /** A job that was only ever refused is in no table. */
+  private CompletionStage<Response> remove(Request request) {
+    String name = request.pathParam("job");
+    return refused.remove(name) && rings.job(name).isEmpty()
+        ? Response.empty(204).now()
+        : api.change(request, name, JobRequest.Verb.REMOVE);
   }
 
   private CompletionStage<FeaturePage> page(Request request) {

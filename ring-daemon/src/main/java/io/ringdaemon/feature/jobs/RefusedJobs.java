@@ -2,20 +2,24 @@ package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.daemon.config.HostPort;
+import io.ringdaemon.daemon.console.JsonTree;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.health.Wording;
+import io.ringdaemon.web.http.Body;
 import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The jobs of this host whose requests the daemon refuses for their credential. Cron discards what
@@ -36,11 +40,30 @@ public final class RefusedJobs {
   private static final long RETENTION = Duration.ofHours(24).toNanos();
 
   private static final String ACTION =
-      "Run them as root or as a user in the group ring-daemon-workers, or give them a worker's token that may use their names: see docs/security.md, \"Local commands\".";
+      "Give them a worker's token that this host knows. Jobs that belong to no team can instead run as root or in the group ring-daemon-workers: see docs/security.md, \"Local commands\".";
+
+  /** The account that has asked. {@link #NONE} unless it was refused for its prefixes. */
+  record Limit(String account, List<String> prefixes) {
+    static final Limit NONE = new Limit("", List.of());
+
+    private static Limit in(Response response) {
+      if (response.status() != 403
+          || !response.headers().containsValue("application/problem+json")
+          || !(response.body() instanceof Body.Bytes body)) {
+        return NONE;
+      }
+      JsonNode problem = JsonTree.read(body.array());
+      return new Limit(
+          problem.path("account").asString(""),
+          problem.path("prefixes").valueStream().map(JsonNode::asString).toList());
+    }
+  }
+
+  private record Refusal(long at, Limit limit) {}
 
   private final LongSupplier nanoTime;
   private final String ownAddress;
-  private final Map<String, Long> refusedAt = BoundedMap.fifo(MAX_JOBS);
+  private final Map<String, Refusal> refusals = BoundedMap.fifo(MAX_JOBS);
   private long loggedAt;
 
   /** {@code ownAddress}: where HTTP listens. */
@@ -60,7 +83,11 @@ public final class RefusedJobs {
           var unused =
               answer.thenAccept(
                   response ->
-                      record(request.path(), request.caller().address(), response.status()));
+                      record(
+                          request.path(),
+                          request.caller().address(),
+                          response.status(),
+                          Limit.in(response)));
         }
         return answer;
       }
@@ -72,17 +99,17 @@ public final class RefusedJobs {
     };
   }
 
-  void record(String path, String from, int status) {
+  void record(String path, String from, int status, Limit limit) {
     Matcher work = WORK.matcher(path);
     if (work.matches() && (from.equals(ownAddress) || HostPort.isLoopback(from))) {
-      record(Printable.text(work.group(1), MAX_NAME, '?'), status);
+      record(Printable.text(work.group(1), MAX_NAME, '?'), status, limit);
     }
   }
 
-  private synchronized void record(String job, int status) {
+  private synchronized void record(String job, int status, Limit limit) {
     long now = nanoTime.getAsLong();
     if (status == 401 || status == 403) {
-      refusedAt.put(job, now);
+      refusals.put(job, new Refusal(now, limit));
       if (now - loggedAt >= LOG_PAUSE) {
         loggedAt = now;
         LOG.log(
@@ -91,22 +118,45 @@ public final class RefusedJobs {
             job);
       }
     } else if (status < 300 || status == 409) {
-      refusedAt.remove(job);
+      refusals.remove(job);
+      // The team may have added the prefix that it had forgotten.
+      refusals
+          .entrySet()
+          .removeIf(
+              it ->
+                  it.getValue().limit.prefixes.stream()
+                      .anyMatch(prefix -> job.equals(prefix + it.getKey())));
     }
   }
 
-  synchronized Optional<Finding> problem() {
-    refusedAt.values().removeIf(at -> nanoTime.getAsLong() - at > RETENTION);
-    if (refusedAt.isEmpty()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new Finding(
-            Finding.Level.WARNING,
-            refusedAt.size() + " refused",
-            "Jobs that this daemon refuses, because they have no token that may run them: %s."
-                .formatted(Wording.names(List.copyOf(refusedAt.keySet()))),
-            "They don't run on this host. This ends when they ask with such a token, or a day after the last refusal.",
-            ACTION));
+  /** Ends the warning of a job. Returns whether there was one. */
+  synchronized boolean remove(String job) {
+    return refusals.remove(job) != null;
+  }
+
+  /** One for each limited account, and one for all other refusals. */
+  synchronized List<Finding> problems() {
+    refusals.values().removeIf(it -> nanoTime.getAsLong() - it.at > RETENTION);
+    Map<Limit, List<String>> jobs = new LinkedHashMap<>();
+    refusals.forEach(
+        (job, it) -> jobs.computeIfAbsent(it.limit, any -> new ArrayList<>()).add(job));
+    return jobs.entrySet().stream().map(it -> problem(it.getKey(), it.getValue())).toList();
+  }
+
+  private static Finding problem(Limit limit, List<String> jobs) {
+    boolean isLimited = !limit.equals(Limit.NONE);
+    String cause =
+        isLimited
+            ? "the account %s may not use their names".formatted(limit.account)
+            : "they have no token that may run them";
+    return new Finding(
+        Finding.Level.WARNING,
+        jobs.size() + " refused",
+        "Jobs that this daemon refuses, because %s: %s.".formatted(cause, Wording.names(jobs)),
+        "They don't run on this host. This ends when they are let in, or a day after the last refusal. If no other job has that name, \"ring-daemon jobs NAME --remove\" on this host ends it too.",
+        isLimited
+            ? "Give them names that begin with \"%s\"."
+                .formatted(String.join("\" or \"", limit.prefixes))
+            : ACTION);
   }
 }

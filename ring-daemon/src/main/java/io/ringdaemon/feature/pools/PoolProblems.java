@@ -17,13 +17,19 @@ import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What is wrong with pools, in the words of {@code status} and the health page. */
 final class PoolProblems {
   private PoolProblems() {}
 
   static List<Finding> of(PoolRing ring, List<PoolView> pools) {
-    List<Finding> problems = new ArrayList<>(RingProblems.of(ring));
+    return Stream.concat(RingProblems.of(ring).stream(), ofEach(ring, pools).stream()).toList();
+  }
+
+  /** Without those of their ring, which can name other pools. */
+  static List<Finding> ofEach(PoolRing ring, List<PoolView> pools) {
+    List<Finding> problems = new ArrayList<>();
     pools.forEach(pool -> problems.addAll(of(pool, Terms.of(ring, pool))));
     for (PoolView pool : pools) {
       pool.sharedName(PoolKind.POOL).ifPresent(problems::add);

@@ -11,10 +11,12 @@ import io.ringdaemon.feature.workers.EventsJson;
 import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.PoolView.Status;
+import io.ringdaemon.feature.workers.RingProblems;
 import io.ringdaemon.feature.workers.WorkerApi;
 import io.ringdaemon.proto.PoolRenewal;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.api.Gauges;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.Access;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Pools, whose items each have one worker (docs/pools.md). */
@@ -75,6 +78,22 @@ public final class Pools implements Feature, SnapshotSource {
   @Override
   public Optional<Summary> summary() {
     return pages.summary();
+  }
+
+  @Override
+  public List<Finding> findingsFor(Predicate<String> mayUse) {
+    List<PoolView> own = pools().stream().filter(pool -> mayUse.test(pool.name())).toList();
+    List<Finding> found = new ArrayList<>();
+    source
+        .shown()
+        .filter(any -> !own.isEmpty())
+        .ifPresent(
+            ring -> {
+              RingProblems.waiting(ring).ifPresent(found::add);
+              found.addAll(PoolProblems.ofEach(ring, own));
+            });
+    Finding.inventory("pools", own.stream().map(PoolView::name).toList()).ifPresent(found::add);
+    return found;
   }
 
   @Override

@@ -67,20 +67,24 @@ public final class RingProblems {
                   : "No item moves unless most voters can save it.",
               "Fix data_dir, and restart the daemon."));
     }
-    ring.member()
-        .obstacle()
-        .ifPresent(
-            why ->
-                problems.add(
-                    warning(
-                            "waiting",
-                            Wording.capital(kind) + " wait, because " + why + ".",
-                            "No item moves until then, and workers may stop.",
-                            ring.isInStore()
-                                ? "If that lasts, check the store: see docs/stores.md."
-                                : "Start the missing voters, and check their data_dir: see docs/voters.md.")
-                        .about(missingVoters(ring))));
+    waiting(ring).ifPresent(problems::add);
     return problems;
+  }
+
+  /** This node leads, but can't change the tables. */
+  public static Optional<Finding> waiting(PoolRing ring) {
+    return ring.member()
+        .obstacle()
+        .map(
+            why ->
+                warning(
+                        "waiting",
+                        Wording.capital(ring.kind().plural()) + " wait, because " + why + ".",
+                        "No item moves until then, and workers may stop.",
+                        ring.isInStore()
+                            ? "If that lasts, check the store: see docs/stores.md."
+                            : "Start the missing voters, and check their data_dir: see docs/voters.md.")
+                    .about(missingVoters(ring)));
   }
 
   private static Optional<Finding> shortLeases(PoolRing ring) {

@@ -55,7 +55,7 @@ final class SharedClusterTest {
   /** Routes that name nothing, and are open to limited accounts. */
   private static final Pattern COMMON =
       Pattern.compile(
-          "GET /(version|problems/.*|api/v1/(openapi.json|rings|jobs|pools|elections))|\\w+ /v1/(agent/self|status/leader|txn|session/(create|list|node/.*))");
+          "GET /(version|api|LICENSE|(clients/)?README.md|(problems|docs|assets)/.*|api/v1/(openapi.json|health|rings|jobs|pools|elections))|\\w+ /v1/(agent/self|status/leader|txn|session/(create|list|node/.*))");
 
   /** Routes that they may use with their own names. */
   private static final Pattern NAMED =
@@ -324,5 +324,51 @@ final class SharedClusterTest {
 
     done("admin", "POST /api/v1/jobs/edited/resume", "");
     assertThat(notices("edited")).isEmpty();
+  }
+
+  @Test
+  void itGetsTheManualAndTheStatusOfItsOwnThings() throws Exception {
+    use("shop", "shop-status");
+    for (String name : List.of("shop-failing", "payroll-failing")) {
+      done("admin", "POST /api/v1/jobs/" + name + "/fail?holder=a&every=1h&exit_code=1", "");
+      done("admin", "PUT /api/v1/pools/" + name, "{'items': ['door']}");
+    }
+
+    assertThat(ask("viewer", "GET /api/v1/health"))
+        .contains(
+            "has a leader",
+            "failing: shop-failing",
+            "The pool shop-failing has 1 item without",
+            "elections: shop-",
+            "\"ring\":\"shop-status\"")
+        .doesNotContain("payroll", "default");
+    assertThat(ask("viewer", "GET /docs/security.md"))
+        .contains("Share a cluster")
+        .doesNotContain("payroll", "badge");
+  }
+
+  @Test
+  void aForgottenPrefixIsNamedUntilTheJobIsRenamedOrRemoved() throws Exception {
+    for (String job : List.of("renamed", "dropped")) {
+      assertThat(ask("shop", "POST /api/v1/jobs/" + job + "/begin?every=1h")).startsWith("403");
+    }
+    Awaitility.await()
+        .untilAsserted(
+            () ->
+                assertThat(daemon.snapshot().featureProblems())
+                    .filteredOn(it -> it.what().contains("dropped"))
+                    .singleElement()
+                    .asString()
+                    .contains("the account shop", "begin with \"shop-\"")
+                    .doesNotContain("root"));
+
+    done("shop", "POST /api/v1/jobs/shop-renamed/begin?every=1h", "");
+    done("admin", "DELETE /api/v1/jobs/dropped", "");
+
+    Awaitility.await()
+        .untilAsserted(
+            () ->
+                assertThat(ask("admin", "GET /api/v1/health"))
+                    .doesNotContain(" renamed", "dropped"));
   }
 }

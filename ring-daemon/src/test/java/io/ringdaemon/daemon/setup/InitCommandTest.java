@@ -150,7 +150,7 @@ class InitCommandTest {
     Address outside = Address.canonical("203.0.113.1:7946").orElseThrow();
     var cluster = JoinToken.create(List.of(outside.toString()), false);
     var node = new NodeSetup(cluster, dir, dir.resolve("data"), "a", outside, true, 1, false);
-    new SetupFiles(new Installation.Directory(dir)).write(cluster, node.files());
+    new SetupFiles(new Installation.Directory(dir)).write(node, node.files());
 
     assertThat(config().memberlist().bindAddr()).isEqualTo("0.0.0.0");
     assertThat(config().memberlist().advertiseAddr()).isEqualTo("203.0.113.1");

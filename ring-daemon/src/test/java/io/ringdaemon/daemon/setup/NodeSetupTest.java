@@ -18,7 +18,7 @@ class NodeSetupTest {
   void workersCanReadNoSecretButTheirOwnToken() {
     JoinToken cluster = JoinToken.create(List.of("10.0.0.5:7946"), false);
 
-    assertThat(NodeSetup.secretEntries(cluster))
+    assertThat(NodeSetup.secretEntries(cluster, false))
         .extracting(Entry::name, Entry::reader)
         .containsExactlyInAnyOrder(
             tuple("gossip.keys", Reader.DAEMON),

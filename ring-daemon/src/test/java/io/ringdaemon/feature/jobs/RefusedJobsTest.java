@@ -2,7 +2,7 @@ package io.ringdaemon.feature.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.web.Finding;
+import io.ringdaemon.feature.jobs.RefusedJobs.Limit;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -15,27 +15,27 @@ class RefusedJobsTest {
 
   @Test
   void aRefusalIsReportedUntilTheJobIsLetIn() {
-    refused.record(BEGIN, "127.0.0.1", 401);
-    refused.record("/api/v1/jobs/other/begin", "127.0.0.1", 200);
-    assertThat(refused.problem().map(Finding::what).orElseThrow()).endsWith(": backup.");
+    refused.record(BEGIN, "127.0.0.1", 401, Limit.NONE);
+    refused.record("/api/v1/jobs/other/begin", "127.0.0.1", 200, Limit.NONE);
+    assertThat(refused.problems().get(0).what()).endsWith(": backup.");
 
-    refused.record(BEGIN, "127.0.0.1", 409); // another host's turn
-    assertThat(refused.problem()).isEmpty();
+    refused.record(BEGIN, "127.0.0.1", 409, Limit.NONE); // another host's turn
+    assertThat(refused.problems()).isEmpty();
   }
 
   @Test
   void aRefusalIsReportedForADay() {
-    refused.record(BEGIN, "10.0.0.5", 403);
+    refused.record(BEGIN, "10.0.0.5", 403, Limit.NONE);
     now.addAndGet(Duration.ofHours(23).toNanos());
-    assertThat(refused.problem()).isPresent();
+    assertThat(refused.problems()).hasSize(1);
     now.addAndGet(Duration.ofHours(2).toNanos());
-    assertThat(refused.problem()).isEmpty();
+    assertThat(refused.problems()).isEmpty();
   }
 
   @Test
   void otherHostsAndOtherRequestsRaiseNoWarning() {
-    refused.record(BEGIN, "10.0.0.6", 401);
-    refused.record("/api/v1/jobs/backup/pause", "127.0.0.1", 403);
-    assertThat(refused.problem()).isEmpty();
+    refused.record(BEGIN, "10.0.0.6", 401, Limit.NONE);
+    refused.record("/api/v1/jobs/backup/pause", "127.0.0.1", 403, Limit.NONE);
+    assertThat(refused.problems()).isEmpty();
   }
 }

@@ -1,11 +1,11 @@
 package io.ringdaemon.web.api;
 
-import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.Service;
 import io.ringdaemon.web.Snapshot;
 import io.ringdaemon.web.health.PartitionFindings;
 import io.ringdaemon.web.health.Verdict;
@@ -32,19 +32,30 @@ final class HealthApi {
   private record Problem(
       String level, String what, @Nullable String effect, @Nullable String action) {}
 
-  private final DaemonState state;
+  private final Service state;
 
-  HealthApi(DaemonState state) {
+  HealthApi(Service state) {
     this.state = state;
   }
 
   Response health(Request request) {
     Snapshot now = state.snapshot();
-    List<Problem> all = new ArrayList<>(problems(now.node()));
-    all.addAll(problems(now.featureProblems()));
+    List<Problem> all = new ArrayList<>();
+    if (request.isLimited()) {
+      all.add(leadership(now));
+      state
+          .features()
+          .forEach(feature -> all.addAll(problems(feature.findingsFor(request::mayUse))));
+    } else {
+      all.addAll(problems(now.node()));
+      all.addAll(problems(now.featureProblems()));
+    }
     Node node = new Node(now.node().name(), status(all), List.copyOf(all));
     List<RingHealth> rings = new ArrayList<>();
     for (RingStatus ring : now.rings()) {
+      if (!LimitedRoutes.shows(request, ring.ring())) {
+        continue;
+      }
       List<Finding> findings = Verdict.of(ring, now.node()).aboutRing();
       List<Problem> problems = problems(findings);
       all.addAll(problems);
@@ -56,7 +67,8 @@ final class HealthApi {
               problems,
               Json.orNull(ring.own().storage())));
     }
-    for (PartitionRingStatus ring : now.partitionRings()) {
+    for (PartitionRingStatus ring :
+        request.isLimited() ? List.<PartitionRingStatus>of() : now.partitionRings()) {
       List<Finding> findings = PartitionFindings.of(ring);
       List<Problem> problems = problems(findings);
       all.addAll(problems);
@@ -64,6 +76,30 @@ final class HealthApi {
           new RingHealth(ring.name(), status(problems), findings.get(0).what(), problems, null));
     }
     return Json.response(200, new Health(status(all), node, rings));
+  }
+
+  /** All that a limited account learns of the daemons. */
+  private Problem leadership(Snapshot now) {
+    boolean isLed =
+        state.clusterTrouble().isEmpty()
+            && now.rings().stream()
+                .filter(
+                    ring ->
+                        !ring.ring().options().isOfApplications()
+                            && ring.leadership().isPresent()
+                            && ring.phase().isPresent())
+                .allMatch(ring -> ring.leader().isPresent());
+    return isLed
+        ? new Problem(
+            "notice",
+            "The cluster has a leader. This account is limited, so only its own things are checked.",
+            null,
+            null)
+        : new Problem(
+            "critical",
+            "This daemon sees no leader of its cluster.",
+            "No job begins, and workers and leaders of applications stop when their leases end.",
+            "If that lasts, tell the cluster's operators.");
   }
 
   /** The status of a ring: healthy, warning or critical. */

@@ -7,8 +7,8 @@ import io.ringdaemon.web.http.Router;
 import java.util.List;
 
 /**
- * The routes of this API that an account with prefixes may use. Pages and metrics show all names,
- * so they aren't among them.
+ * The routes of this API that an account with prefixes may use. Metrics, and pages other than the
+ * manual, show all names, so they aren't among them.
  */
 final class LimitedRoutes {
   private LimitedRoutes() {}
@@ -17,7 +17,9 @@ final class LimitedRoutes {
   static void admit(Router router, DaemonState state) {
     router.admitLimited("/version|/api/v1/openapi.json|/problems/.*", request -> {});
     router.admitLimited(
-        "/api/v1/(rings|elections|pools|jobs)",
+        "/api|/README.md|/LICENSE|/clients/README.md|/docs/.*|/assets/.*", request -> {});
+    router.admitLimited(
+        "/api/v1/(health|rings|elections|pools|jobs)",
         request -> {}); // their handlers leave out other names
     for (String kind : List.of("election", "pool", "job")) {
       router.admitLimited(

@@ -174,7 +174,7 @@ public final class Accounts {
   }
 
   /** Whether clients need credentials. */
-  boolean needed() {
+  public boolean needed() {
     return needed;
   }
 

@@ -120,7 +120,9 @@ public record Request(
             403,
             "The account %s is limited to names that begin with \"%s\", so it can't use %s. See docs/security.md, \"Share a cluster\"."
                 .formatted(account.name(), String.join("\" or \"", account.prefixes()), what))
-        .ofType("account-limited");
+        .ofType("account-limited")
+        .with("account", account.name())
+        .with("prefixes", account.prefixes());
   }
 
   /** The name of the caller's account; empty if it sent no credential. */

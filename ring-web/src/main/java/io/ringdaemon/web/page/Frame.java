@@ -51,7 +51,7 @@ public record Frame(
   public record Link(String text, String href, String style, String alarm, boolean here) {}
 
   /** Who looks at the page. {@code account} is empty if they haven't signed in. */
-  public record Visitor(String account, boolean mayChange) {}
+  public record Visitor(String account, boolean mayChange, boolean maySignIn) {}
 
   private record RingEntry(String name, String path, Finding worst) {
     boolean warns() {
@@ -66,6 +66,26 @@ public record Frame(
 
   static Frame of(PageData data, String here, String heading, String alarm) {
     NodeStatus node = data.node();
+    if (data.limited()) {
+      List<Link> manual =
+          List.of(
+              new Link("Manual", "/README.md", "", "", !here.equals("/api")),
+              new Link("API", "/api", "", "", here.equals("/api")));
+      return new Frame(
+          heading,
+          heading,
+          Wording.shown(node.name()),
+          node.release(),
+          When.of(node.now(), node.now()),
+          manual,
+          0,
+          "?",
+          "",
+          "",
+          Assets.INSTANCE,
+          new Visitor(Wording.shown(data.account()), false, false));
+    }
+
     List<Link> links = new ArrayList<>();
     links.add(new Link("Overview", "/", "", "", here.equals("/")));
     List<RingEntry> rings = new ArrayList<>();
@@ -110,7 +130,7 @@ public record Frame(
         Paths.watch(""),
         PageStream.mark(data.snapshot()),
         Assets.INSTANCE,
-        new Visitor(Wording.shown(data.account()), data.mayChange()));
+        new Visitor(Wording.shown(data.account()), data.mayChange(), !data.mayChange()));
   }
 
   private static Link allRings(List<RingEntry> rings, String here) {

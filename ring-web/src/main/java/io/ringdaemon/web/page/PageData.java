@@ -20,17 +20,25 @@ import java.util.Objects;
  * @param mayChange whether the reader of the page is an operator
  * @param account of that reader; empty if not signed in
  * @param root the way from the page to {@code /}
+ * @param limited whether the reader's account has prefixes, so that it may only see the manual
  */
 record PageData(
     Snapshot snapshot,
     Map<String, Verdict> verdicts,
     boolean mayChange,
     String account,
-    String root) {
+    String root,
+    boolean limited) {
   static PageData of(Snapshot snapshot, Request request) {
     Map<String, Verdict> verdicts = new HashMap<>();
     snapshot.rings().forEach(ring -> verdicts.put(ring.name(), Verdict.of(ring, snapshot.node())));
-    return new PageData(snapshot, verdicts, request.mayChange(), request.account(), request.root());
+    return new PageData(
+        snapshot,
+        verdicts,
+        request.mayChange(),
+        request.account(),
+        request.root(),
+        request.isLimited());
   }
 
   NodeStatus node() {
