@@ -555,7 +555,11 @@ class ScriptedHandler(BaseHTTPRequestHandler):
 
     def serve(self) -> None:
         daemon = self.server
-        body = json.loads(self.rfile.read(int(self.headers.get("Content-Length", "0"))) or "{}")
+        length = int(self.headers.get("Content-Length", "0"))
+        sent = self.rfile.read(length)
+        if len(sent) < length:
+            raise ConnectionResetError("the client has ended between its headers and its body")
+        body = json.loads(sent or "{}")
         request = Request(self.command, self.path, self.headers.get("Authorization", "")[len("Bearer ") :], body, self.client_address[1])
         refusal = daemon.refuse(request)
         daemon.requests.append(request)
