@@ -11,7 +11,7 @@ import time
 
 from network import begin
 from referee_cluster import BrokenPromise, Cluster, Setup, say
-from referee_events import CLOCK_EVENTS, Events, draw_items
+from referee_events import CLOCK_EVENTS, LONG_ABSENCE, Events, draw_items
 from referee_store import Consul, Etcd
 from referee_store_events import StoreEvents
 
@@ -45,12 +45,19 @@ def main() -> None:
     chance, cluster = random.Random(options.seed), Cluster(setup)
     events = StoreEvents(cluster, chance, store) if store else Events(cluster, chance)
     by_name = events.by_name | {FIRST_EVENT: cluster.freeze_work, "load": events.load}
+    if not store:
+        by_name[LONG_ABSENCE] = lambda: None  # it comes before the work starts
     if unknown := {*(options.events or []), *options.without} - by_name.keys():
         parser.error(f"no event {', '.join(unknown)}; there are: {' '.join(by_name)}")
     begin("go", "javac", "su", "tc", *(["etcd", "etcdctl", "openssl"] if options.store == "etcd" else []), own_clocks=own_clocks)
     say(f"seed {options.seed}")
     done = []
     try:
+        if not store and (LONG_ABSENCE in options.events if options.events else LONG_ABSENCE not in options.without):
+            say(f"sets the cluster up for {LONG_ABSENCE}")
+            events.long_absence()
+        else:
+            cluster.set_up()
         cluster.start(draw_items(chance))
         deadline = time.monotonic() + 60 * options.minutes
         for name in options.events or itertools.chain({FIRST_EVENT}.difference(options.without), events.draw(options.without)):

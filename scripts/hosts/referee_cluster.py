@@ -78,6 +78,7 @@ class Cluster:
         self.added_rings: list[str] = []
         self.full_pools: dict[str, int] = {}  # how many items each pool of ballast has
         self.full_keys = 0  # how many keys of ballast the strong locks have
+        self.deleted: list[str] = []  # the paths of pools, jobs and keys that must never return
         self.repeats = 0  # how many commands and requests were refused at first
         self._edits = 0  # the value of KEY; PAUSED_JOB is paused while it is odd
         # These last until the cluster has recovered from an event.
@@ -90,14 +91,18 @@ class Cluster:
         self._watcher = threading.Thread(target=self._watch)
         self._stopped = threading.Event()
 
-    def start(self, items: Items) -> None:
-        """As docs/getting-started.md does."""
+    def set_up(self, seconds_ago: int = 0) -> None:
+        """Starts the daemons, as docs/getting-started.md does."""
         build_programs()
         for name, work in (WORKS | LOCK_WORKS if self.setup.has_locks else WORKS).items():
             self.rules.expect(name, work, float("inf"))  # a rest counts only once the cluster has started
         if self.setup.store:
             self.setup.store.start()
-        first = self._form()
+        self._form(seconds_ago)
+
+    def start(self, items: Items) -> None:
+        """Starts the work."""
+        first = self._running_host()
         self.run(first, "job", PAUSED_JOB, "--every=24h", "--now", "--", "true")
         self.edit(first, items)
         for host in self.hosts:
@@ -106,9 +111,11 @@ class Cluster:
         self._watcher.start()
         self.recover()
 
-    def _form(self) -> RefereeHost:
-        """Sets up new hosts with "init", and returns the first."""
+    def _form(self, seconds_ago: int = 0) -> None:
+        """Sets up new hosts with "init"."""
         first, *others = self.hosts = [RefereeHost() for _ in range(2 if self.setup.can_split else 3)]
+        for host in self.hosts:
+            host.set_past(seconds_ago)
         options = ["--hosts=" + ",".join(it.ip for it in self.hosts)]
         if store := self.setup.store:
             store.connect(first)
@@ -117,7 +124,6 @@ class Cluster:
         self._run_daemon(first)
         for host in others:
             self.join(host, first)
-        return first
 
     def rebuild(self, snapshot: Path) -> None:
         """As docs/runbooks.md does after a disaster. The old hosts must be off."""
@@ -457,8 +463,12 @@ class Cluster:
         if not health or problems:
             return f"{host.name} isn't healthy: {problems or 'no answer'}"
         fault = self._lost_list(host) or self._lost_ballast(host) or self._lost_pause(host) or self._lost_key(host)
-        fault = fault or self._lost_run(host) or self._lost_due_time() or self._absent_program(host)
+        fault = fault or self._returned(host) or self._lost_run(host) or self._lost_due_time() or self._absent_program(host)
         return fault and f"on {host.name}, {fault}"
+
+    def _returned(self, host: RefereeHost) -> str:
+        statuses = {path: host.request("GET", path, prefix="")[0] for path in self.deleted}
+        return ", ".join(f"the deleted {path} has status {status}" for path, status in statuses.items() if status != 404)
 
     def _lost_list(self, host: RefereeHost) -> str:
         items = host.get("/pools/cameras").get("items", [])

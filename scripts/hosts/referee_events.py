@@ -9,6 +9,7 @@ import subprocess
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
 
 from load import LOCK_PATHS, PATHS, long_list, run_load
@@ -25,9 +26,11 @@ MAX_SMALL_KEYS = 2_500  # more than fit beside six of the largest values
 LOG_RECORD_HEAD = 16
 LOAD_SECONDS = 600
 LAST_WITHOUT_STRONG_LOCKS = "9f43d5e8"
-CLOCK_EVENTS = {"clock-ahead", "clock-behind"}
+LONG_ABSENCE = "long-absence"
+CLOCK_EVENTS = {"clock-ahead", "clock-behind", LONG_ABSENCE}
+PURGE_SECONDS = 65  # within which each daemon drops its expired tombstones
 # These lie in the first third of a round. So most others meet full tables, and half an hour has all faults of disks and clocks.
-EARLY = {"fill", "slow-return", "full-disk", "full-disks", "damage", "old-files", "wipe-two", *CLOCK_EVENTS}
+EARLY = {"fill", "slow-return", "full-disk", "full-disks", "damage", "cleanup", "delete", "old-files", "wipe-two", *CLOCK_EVENTS}
 
 
 def draw_items(chance: random.Random) -> Items:
@@ -82,6 +85,9 @@ class Events:
             "full-disk": self.full_disk,
             "full-disks": self.full_disks,
             "damage": self.damage,
+            "cleanup": self.cleanup,
+            "delete": self.delete,
+            "restore-part": self.restore_part,
             "old-files": self.old_files,
             "clock-ahead": lambda: self.jump_clocks(1),
             "clock-behind": lambda: self.jump_clocks(-1),
@@ -202,6 +208,86 @@ class Events:
         for file in self._chance.sample(files, self._chance.choice([1, len(files) - 1, len(files)])):
             self._damage(damaged, file)
         self._run_early(*self._others(sound))
+
+    def cleanup(self) -> None:
+        """Files are emptied or removed under all running daemons. After the next edit, a blackout must lose nothing."""
+        hosts = self._edit_with_most_voters()
+        suffix, removes = self._chance.choice(["", ".log"]), self._chance.random() < 0.5
+        say(f"  {'removes' if removes else 'empties'} the {'logs' if suffix else 'files'} of all tables")
+        for file in [Path(f"{it}{suffix}") for host in hosts for it in host.table_files()]:
+            with suppress(FileNotFoundError):
+                if removes:
+                    file.unlink()
+                else:
+                    os.truncate(file, 0)
+        self._cluster.edit(self._chance.choice(hosts), draw_items(self._chance))
+        self._cluster.pause(3)  # the edit has waited only for most disks, if for any
+        self.blackout()
+
+    def delete(self) -> None:
+        """A host misses deletions, and is the first to return from a blackout."""
+        absent = self._victim()
+        self._delete_without(absent)
+        self.blackout()
+        self._run_early(absent)
+
+    def long_absence(self) -> None:
+        """Clocks can't go back, so this comes first: the cluster is set up in the past, and a host misses deletions until today."""
+        cluster, days = self._cluster, self._chance.choice([7, 365])
+        cluster.set_up(days * DAY)
+        absent = self._chance.choice(cluster.hosts)
+        self._delete_without(absent)
+        say(f"  lets {days} days pass")
+        for host in cluster.hosts:
+            host.power_off()
+            host.set_past(0)
+        self._run_early(*self._others(absent))
+        cluster.pause(PURGE_SECONDS)
+        absent.repair()
+
+    def restore_part(self) -> None:
+        """What was deleted comes back from a snapshot, and a later edit stays."""
+        cluster, host = self._cluster, self._victim()
+        paths, file = self._create_spares(host), str(host.folder / "cluster.snap")
+        cluster.run_once(host, "snapshot", "save", file)
+        cluster.edit(host, draw_items(self._chance))
+        for path in paths:
+            self._is_accepted(host, "DELETE", path, prefix="")
+        if restored := paths[1:]:
+            names = [it.removeprefix("/api/v1/").replace("/v1/kv/", "keys/") for it in restored]
+            cluster.run_once(host, "snapshot", "restore", file, *(f"--only={it}" for it in names))
+        self._await_everywhere(restored)
+        for path in restored:
+            self._is_accepted(host, "DELETE", path, prefix="")
+        cluster.deleted += paths
+
+    def _create_spares(self, host: RefereeHost) -> list[str]:
+        """Pools, a job and a key that no program uses, as far as the tables have room. Returns their paths."""
+        name = f"{BALLAST}-spare-{next(self._pool_numbers)}"
+        requests: list[tuple[str, str, object]] = [
+            ("PUT", f"/api/v1/pools/{name}-small", {"count": 1}),
+            ("PUT", f"/api/v1/pools/{name}-large", long_list(2)),
+            ("PUT", f"/api/v1/pools/{name}-last", {"count": 1}),  # the last deleted pool keeps its tombstone anyway
+            ("POST", f"/api/v1/jobs/{name}/begin?every=24h&now=true", None),
+            *([("PUT", f"/v1/kv/{name}", "value")] if self._cluster.setup.has_locks else []),
+        ]
+        paths = [path.partition("/begin")[0] for method, path, body in requests if self._is_accepted(host, method, path, body, prefix="")]
+        self._await_everywhere(paths)
+        return paths
+
+    def _await_everywhere(self, paths: list[str]) -> None:
+        wanted = list(itertools.product(self._cluster.hosts, paths))
+        self._cluster.wait_out(lambda: ", ".join(f"{host.name} lacks {path}" for host, path in wanted if host.request("GET", path, prefix="")[0] != 200))
+
+    def _delete_without(self, absent: RefereeHost) -> None:
+        host = self._chance.choice(self._others(absent))
+        paths = self._create_spares(host)
+        self._cluster.pause(3)  # for the disk of the host that will be absent
+        self._power_off(absent)
+        for path in paths:
+            say(f"  deletes {path}")
+            self._is_accepted(host, "DELETE", path, prefix="")
+        self._cluster.deleted += paths
 
     def old_files(self) -> None:
         """As after a copy or a restore that sets other dates."""

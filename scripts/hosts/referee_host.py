@@ -59,6 +59,7 @@ class RefereeHost(Host):
         self.config = self.folder / "ring-daemon.yaml"
         self.launcher = PROGRAM
         self.has_own_clock = False
+        self.is_in_past = False  # then commands follow its clock, too
         self.scheduling: list[str] = []  # a command before that of the daemon
         self.starts_workers = True
         self._options: list[str] = []
@@ -134,6 +135,10 @@ class RefereeHost(Host):
         option, without = "\ntable_log: true\n", "\n# table_log\n"
         self.config.write_text(self.config.read_text().replace(*((without, option) if has_log else (option, without))))
 
+    def set_past(self, seconds: int) -> None:
+        self.is_in_past = seconds > 0
+        self.set_clock(-seconds)
+
     def is_ready(self) -> bool:
         return self.request("GET", "/ready", prefix="")[0] == 200
 
@@ -149,7 +154,7 @@ class RefereeHost(Host):
 
     def command(self, *words: str, typed: str = "") -> subprocess.CompletedProcess[str]:
         """Runs ring-daemon as an operator."""
-        line = ["nsenter", f"--net={self.network}", *self._environment("operator"), PROGRAM, *words]
+        line = ["nsenter", f"--net={self.network}", *(self.own_clock() if self.is_in_past else []), *self._environment("operator"), PROGRAM, *words]
         done = subprocess.run(line, input=typed, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300, check=False)
         with open(self.folder / "commands.log", "a") as log:
             print("$ ring-daemon", *words, f"\n{done.stdout}exit code {done.returncode}", file=log)
