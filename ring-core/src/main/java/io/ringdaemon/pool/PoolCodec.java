@@ -69,7 +69,7 @@ public final class PoolCodec implements Codec<PoolTable> {
   /** Pieces and elections that return need no tombstone, because the leader removes unused ones. */
   @Override
   public Duration minTombstoneAge(String key) {
-    return key.endsWith("/" + PoolKind.POOL.plural()) || key.endsWith("/" + LargePools.ENTRIES)
+    return key.endsWith("/pools") || key.endsWith("/large-pools")
         ? TableAges.TOMBSTONES
         : Duration.ZERO;
   }

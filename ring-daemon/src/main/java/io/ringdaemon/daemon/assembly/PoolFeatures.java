@@ -31,6 +31,9 @@ import java.util.stream.Stream;
 
 /** Starts pools and elections together, because they always belong to the same ring. */
 final class PoolFeatures {
+  static final List<String> TABLES =
+      Stream.of(PoolKind.values()).flatMap(kind -> kind.tables().stream()).toList();
+
   /** In an instance's {@code versions}: "pool". */
   private static final long COMPONENT = 0x706f6f6cL;
 
@@ -150,7 +153,7 @@ final class PoolFeatures {
         "pools and elections",
         COMPONENT,
         PoolCodec.INSTANCE,
-        Stream.of(PoolKind.values()).flatMap(kind -> kind.tables().stream()).toList(),
+        TABLES,
         true,
         // Each large pool also has an entry in the main table, so only the main ones are read.
         file ->

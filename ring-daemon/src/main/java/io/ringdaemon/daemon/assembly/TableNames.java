@@ -5,7 +5,6 @@ import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
-import io.ringdaemon.pool.PoolKind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -21,9 +20,7 @@ final class TableNames {
     for (RingStore ring : rings) {
       boolean gossips = ring.gossip().isPresent();
       if (gossips || config.memberlist().joinThroughStore()) {
-        Stream.of(PoolKind.values())
-            .flatMap(kind -> kind.tables().stream())
-            .forEach(table -> names.add(ring.ring() + "." + table));
+        PoolFeatures.TABLES.forEach(table -> names.add(ring.ring() + "." + table));
       }
       if (gossips) {
         names.add(RingValue.JOBS.file(ring.ring()));

@@ -132,9 +132,14 @@ public final class KeptFiles {
     kept.remove(file);
   }
 
-  /** If the file can't be renamed now, it is reported under its own name meanwhile. */
+  /**
+   * A file that this user may not read isn't damaged, and is only reported. If a file can't be
+   * renamed now, it is reported under its own name meanwhile.
+   */
   synchronized void setAsideDamaged(Path file, String why) {
-    if (kept.putIfAbsent(file, new Kept(Kind.DAMAGED, file, why)) == null) {
+    if (DataDir.isDenied(file)) {
+      report(Kind.UNREADABLE, file, "");
+    } else if (kept.putIfAbsent(file, new Kept(Kind.DAMAGED, file, why)) == null) {
       add(
           file,
           () -> {

@@ -11,6 +11,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
@@ -118,6 +119,9 @@ class KeptDataIT {
       setList(node, "door");
       node.terminate();
       assertThat(node.end()).isZero();
+      Files.setPosixFilePermissions(
+          Files.write(node.dataDir.resolve("clock"), new byte[0], StandardOpenOption.CREATE),
+          Set.of());
       Path table = Files.setPosixFilePermissions(node.dataDir.resolve("default.pools"), Set.of());
       String withoutRootsRights =
           Files.isReadable(table)
@@ -132,6 +136,7 @@ class KeptDataIT {
                       .formatted(node.httpPort, node.gossipPort, node.dataDir));
 
       assertThat(refused).startsWith("1 ").contains("may not read default.pools in");
+      assertThat(node.dataDir).isDirectoryNotContaining("glob:**.damaged");
       assertThat(programs.run(node, refused.replaceFirst("(?s).*Run as root: ([^\n]*).*", "$1")))
           .isEqualTo("0 ");
       node.start();
