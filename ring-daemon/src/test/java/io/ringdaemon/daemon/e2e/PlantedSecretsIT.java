@@ -16,6 +16,7 @@ import io.ringdaemon.proto.JobEvent;
 import io.ringdaemon.proto.JobList;
 import io.ringdaemon.proto.JobRun;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpResponse;
@@ -29,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,16 +87,18 @@ class PlantedSecretsIT {
           "postgres://app:***@db");
 
   @TempDir Path folder;
-  private final StringBuffer posted = new StringBuffer();
+  private final List<String> posted = new CopyOnWriteArrayList<>();
   private DaemonProcess node;
 
   @Test
   void noReaderHookOrLogGetsIt() throws Exception {
-    HttpServer webhook = HttpServer.create(new InetSocketAddress("127.0.0.1", FreePorts.one()), 0);
+    HttpServer webhook =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.one()), 0);
     webhook.createContext(
         "/",
         call -> {
-          posted.append(new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+          posted.add(new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
           call.sendResponseHeaders(204, -1);
           call.close();
         });
@@ -122,7 +126,7 @@ class PlantedSecretsIT {
             SOON,
             "both hooks have heard of " + job,
             () ->
-                posted.indexOf("Job " + job + ": failing") >= 0
+                posted.toString().contains("Job " + job + ": failing")
                     && Files.readString(variables).contains("Job " + job + ": failing"));
         JsonNode run = node.json("/api/v1/jobs/" + job).at("/runs/0");
         assertThat(run.path("reason").asString("")).isEqualTo(REASONS.get(job));
