@@ -35,6 +35,10 @@ final class SnapshotFile {
   private static final int MAX_LINE = 100;
   private static final int BLOCK = 64 << 10;
 
+  // S_IFMT and S_IFIFO of a file's mode.
+  private static final int TYPE_BITS = 0xf000;
+  private static final int PIPE = 0x1000;
+
   /** More than all tables take at their largest limits. */
   private static final int MAX_BYTES = 80 << 20;
 
@@ -61,9 +65,10 @@ final class SnapshotFile {
           throw failure(
               "Can't write the snapshot to standard output: its reader has ended, or the disk is full.");
         }
-      } else if (Files.isDirectory(file)) {
-        throw failure(file + " isn't a regular file. Name the file to write.");
       } else if (Files.exists(file) && !Files.isRegularFile(file)) {
+        if (!isPipe(file)) {
+          throw failure(file + " isn't a regular file. Name the file to write.");
+        }
         try (OutputStream pipe = Files.newOutputStream(file, StandardOpenOption.WRITE)) {
           writeTo(pipe, content);
         }
@@ -79,6 +84,10 @@ final class SnapshotFile {
     } catch (IOException failed) {
       throw failure("Can't write %s: %s.".formatted(file, DataDir.text(failed)));
     }
+  }
+
+  private static boolean isPipe(Path file) throws IOException {
+    return ((int) Files.getAttribute(file, "unix:mode") & TYPE_BITS) == PIPE;
   }
 
   private static void writeTo(OutputStream out, SnapshotContent content) throws IOException {

@@ -90,4 +90,11 @@ class SnapshotFileTest {
   private static Outcome inspect(Path file) {
     return Outcome.of("snapshot", "inspect", file.toString());
   }
+
+  @Test
+  void aDeviceIsNotOverwritten() {
+    assertThatThrownBy(
+            () -> SnapshotFile.write(Path.of("/dev/null"), SnapshotContent.getDefaultInstance()))
+        .hasMessageContaining("isn't a regular file");
+  }
 }
