@@ -326,7 +326,6 @@
     <allow pkg="io.ringdaemon.store"/>
     <allow pkg="io.ringdaemon.(text|metrics|time|node|kv|token|model|election)" regex="true"/>
     <allow pkg="io.ringdaemon.table.internal"/>
-    <allow class="io.ringdaemon.snapshot.internal.LimitedValues"/>
     <allow class="io.ringdaemon.gossip.wire.SnappyBlock"/>
     <file name="Tls">
       <allow pkg="io.netty.handler.ssl"/>
@@ -366,7 +365,7 @@
       assembly, setup
       feature.*                 none imports another, except that pools and elections build on workers
       runtime, work
-      console, hooks, checks, proof
+      console, hooks, checks, peers, proof
       config
       disk, local, process
   -->
@@ -434,7 +433,7 @@
       </file>
     </subpackage>
     <subpackage name="assembly">
-      <allow pkg="io.ringdaemon.daemon.(runtime|config|disk|local|process)" regex="true"/>
+      <allow pkg="io.ringdaemon.daemon.(runtime|peers|config|disk|local|process)" regex="true"/>
       <allow pkg="io.netty.channel"/>
       <allow class="io.netty.handler.ssl.SslContext"/>
       <file name="Startup">
@@ -448,7 +447,7 @@
       </file>
     </subpackage>
     <subpackage name="runtime">
-      <allow pkg="io.ringdaemon.daemon.(runtime|hooks|checks|config|disk|local|process)" regex="true"/>
+      <allow pkg="io.ringdaemon.daemon.(runtime|peers|hooks|checks|config|disk|local|process)" regex="true"/>
       <file name="RingValue">
         <allow pkg="io.ringdaemon.(lock|job|pool)" regex="true"/>
       </file>
@@ -465,6 +464,9 @@
     <subpackage name="hooks">
       <allow pkg="io.ringdaemon.daemon.(config|process)" regex="true"/>
       <allow pkg="tools.jackson"/>
+    </subpackage>
+    <subpackage name="peers">
+      <allow pkg="io.ringdaemon.daemon.(peers|config|process)" regex="true"/>
     </subpackage>
     <subpackage name="checks">
       <allow pkg="io.ringdaemon.daemon.(config|process)" regex="true"/>

@@ -23,8 +23,6 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.VersionNumbers;
-import io.ringdaemon.table.internal.LostChanges;
-import io.ringdaemon.table.internal.Recovery;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -68,7 +66,6 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   private final RingMember member;
   private final LeaderClocks clocks;
   private final SharedTable<JobTable> shared;
-  private final Recovery<JobTable> recovery;
   private final long started;
   private final RunTimers timers = new RunTimers();
 
@@ -103,7 +100,6 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
             node -> node.equals(self.name()) ? OptionalLong.of(0) : member.clockAhead(node),
             this::otherNodes);
     this.started = millis();
-    this.recovery = Recovery.of(disk);
     var context =
         new SharedTable.Context(
             world, store, self, member::ring, member::decider, member.majority());
@@ -131,6 +127,10 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   void stop() {
     stopped = true;
     shared.stop();
+  }
+
+  SharedTable<JobTable> shared() {
+    return shared;
   }
 
   Optional<String> obstacle() {
@@ -196,7 +196,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
               table ->
                   JobEdits.apply(
                       table.job(asked.getName()), asked, self, world.now().toEpochMilli()))
-          .thenCompose(result -> recovery.sync().thenApply(saved -> result));
+          .thenCompose(result -> shared.sync().thenApply(saved -> result));
     }
     long arrived = millis();
     return change(
@@ -278,7 +278,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
               .filter(index -> index < limit)
               .reduce(0, Math::max);
     }
-    return Math.max(highestVersion, LostChanges.until(store, key, world.now()));
+    return Math.max(highestVersion, shared.lostUntil());
   }
 
   private JobRequest signed(JobRequest request) {
@@ -383,10 +383,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   /** Applies a rule about the whole table. Without voters, it also waits for this node's disk. */
   <R> CompletionStage<Result<R>> applyToAll(SharedTable.Rule<JobTable, R> rule) {
     wake();
-    CompletionStage<Result<R>> applied = shared.apply(rule);
-    return stampsEdits()
-        ? applied.thenCompose(result -> recovery.sync().thenApply(saved -> result))
-        : applied;
+    return shared.apply(rule).thenCompose(result -> shared.sync().thenApply(saved -> result));
   }
 
   private static boolean changes(JobTable table, JobResult result) {

@@ -19,7 +19,6 @@ import io.ringdaemon.proto.SnapshotRequest;
 import io.ringdaemon.proto.SnapshotResult;
 import io.ringdaemon.snapshot.internal.SnapshotPort;
 import io.ringdaemon.table.TableDisk;
-import io.ringdaemon.table.internal.Recovery;
 import io.ringdaemon.table.internal.UndoneEdits;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.LeaseTimes;
@@ -105,11 +104,14 @@ public final class JobMember {
             new JobCodec.Commands(),
             result -> new JobEntry(result.getJob()).memory());
     this.snapshots =
-        new SnapshotPort(
-            world, member, key.name(), courier, new JobSnapshots(world, store, key, self, keeper));
+        new SnapshotPort(world, member, key.name(), courier, new JobSnapshots(world, self, keeper));
     this.contact = new LeaderContact(world, this::send, () -> member.ring().instances().size());
     this.undone =
-        new UndoneEdits<>(world.loop(), member::ring, Recovery.of(disk), new JobEdits(this::send));
+        new UndoneEdits<>(
+            world.loop(),
+            member::ring,
+            keeper.shared()::reportUndoneEdits,
+            new JobEdits(this::send));
     disk.atStart().ifPresent(copy -> seeEdits(copy.table()));
     this.watch =
         store.watch(

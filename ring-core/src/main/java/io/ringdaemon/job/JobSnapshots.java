@@ -1,8 +1,6 @@
 package io.ringdaemon.job;
 
 import io.ringdaemon.kv.Difference;
-import io.ringdaemon.kv.Key;
-import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.node.NodeLife;
@@ -10,7 +8,6 @@ import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.SnapshotEntry;
 import io.ringdaemon.proto.SnapshotPart;
 import io.ringdaemon.proto.SnapshotResult.Effect;
-import io.ringdaemon.snapshot.internal.LimitedValues;
 import io.ringdaemon.snapshot.internal.SnapshotRefusedException;
 import io.ringdaemon.snapshot.internal.SnapshotTable;
 import io.ringdaemon.table.SharedTable;
@@ -25,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The jobs of a ring in a snapshot, by the rules of {@link SavedJobs}. */
-record JobSnapshots(World world, KvStore store, Key<JobTable> key, NodeLife self, JobKeeper keeper)
+record JobSnapshots(World world, NodeLife self, JobKeeper keeper)
     implements SnapshotTable<JobTable> {
   /** The jobs to write, and the effects of all entries. */
   private record Plan(List<Job> jobs, Map<String, Effect> effects) {}
@@ -145,7 +142,7 @@ record JobSnapshots(World world, KvStore store, Key<JobTable> key, NodeLife self
           "The snapshot and this cluster have more than %,d jobs together. Remove some with \"ring-daemon jobs NAME --remove\"."
               .formatted(limit));
     }
-    LimitedValues.require(store, key, next);
+    SnapshotTable.requireFit(keeper.shared().tooLarge(next, 1));
     return next;
   }
 }

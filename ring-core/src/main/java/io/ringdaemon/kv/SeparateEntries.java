@@ -1,8 +1,9 @@
 package io.ringdaemon.kv;
 
 /**
- * Reads values that another program gossips with one entry each. Here all these entries are one
- * value, because a node keeps few keys with many entries. Stateless; any thread.
+ * Decodes the entries of a table for which another program gossips a separate key each. This node
+ * merges them into one value under {@link #key}, because its store is made for few keys with many
+ * entries. Stateless; any thread.
  */
 public interface SeparateEntries<V extends Mergeable<V>> {
   /** Name of the other program's type of value, like dskit's codec id. */

@@ -9,7 +9,6 @@ import io.ringdaemon.proto.LockKey;
 import io.ringdaemon.proto.SnapshotEntry;
 import io.ringdaemon.proto.SnapshotPart;
 import io.ringdaemon.proto.SnapshotResult.Effect;
-import io.ringdaemon.snapshot.internal.LimitedValues;
 import io.ringdaemon.snapshot.internal.SnapshotRefusedException;
 import io.ringdaemon.snapshot.internal.SnapshotTable;
 import io.ringdaemon.table.SharedTable;
@@ -126,7 +125,7 @@ record KeySnapshots(LockContext context, LockKeeper keeper) implements SnapshotT
     if (next.totals().bytes() > table.totals().bytes()) {
       requireRoom(table, next);
     }
-    LimitedValues.require(context.store, context.key, next);
+    SnapshotTable.requireFit(keeper.shared().tooLarge(next, 1));
     return new Plan(next, changes, effects);
   }
 

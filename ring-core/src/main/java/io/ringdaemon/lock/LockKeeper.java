@@ -17,7 +17,6 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
-import io.ringdaemon.table.internal.LostChanges;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -256,6 +255,11 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     shared.stop();
   }
 
+  /** That of advisory locks, or the one in etcd or Consul. */
+  SharedTable<LockTable> shared() {
+    return shared;
+  }
+
   Optional<String> obstacle() {
     return shared.obstacle();
   }
@@ -393,8 +397,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   }
 
   private long nextIndex() {
-    Instant now = world.now();
-    long date = Math.max(now.toEpochMilli(), LostChanges.until(store, key, now));
+    long date = Math.max(world.now().toEpochMilli(), shared.lostUntil());
     lastIndex = Math.max(lastIndex + 1, date * 1_000);
     return lastIndex;
   }

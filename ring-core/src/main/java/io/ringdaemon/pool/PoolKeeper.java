@@ -106,8 +106,9 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
   @Override
   public CompletionStage<Result<PoolResult>> execute(Request<LeaderRequest> request) {
     wake();
-    // This rule only makes the table check that this node leads. It names no entry and changes
-    // nothing, so it doesn't wait for a write that is under way.
+    // The request goes to its pool's writer, which stores its changes by rules of its own. That
+    // must happen while this node may change the table, and only a rule learns that. So it is
+    // handed over inside a rule, which names no entry and therefore waits for no batch.
     return store
         .main()
         .shared()

@@ -21,7 +21,6 @@ import io.ringdaemon.proto.SnapshotResult;
 import io.ringdaemon.snapshot.internal.SnapshotPort;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
-import io.ringdaemon.table.internal.Recovery;
 import io.ringdaemon.table.internal.UndoneEdits;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.LeaseTimes;
@@ -212,7 +211,7 @@ public final class PoolMember {
         new UndoneEdits<>(
             world.loop(),
             member::ring,
-            Recovery.of(keeper.store().main().disk()),
+            keeper.store().main().shared()::reportUndoneEdits,
             new PoolEdits(this::submit));
     seeEdits(keeper.store()::atStart);
     this.watches = keeper.store().watch(this::onTable);

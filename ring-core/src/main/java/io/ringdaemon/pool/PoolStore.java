@@ -13,9 +13,6 @@ import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.snapshot.internal.SnapshotTable;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
-import io.ringdaemon.table.internal.FencedStore;
-import io.ringdaemon.table.internal.Recovery;
-import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
@@ -46,7 +43,6 @@ final class PoolStore {
   private final OlderDaemons older;
   private final Optional<NodeLife> stamper;
   private final World world;
-  private final boolean fenced; // in etcd or Consul
   private final boolean strong;
   private long aloneFrom; // elapsed milliseconds from which no earlier leader confirms renewals
   private volatile boolean hasLarge;
@@ -174,7 +170,7 @@ final class PoolStore {
 
     @Override
     public void onLeading() {
-      aloneFrom = millis() + (fenced ? TableBackend.LOCK_TIME.toMillis() : 0);
+      aloneFrom = millis() + main.shared().leaderOverlap().toMillis();
       listener.onLeading();
       large.ifPresent(LargePools::countAnew);
     }
@@ -204,11 +200,7 @@ final class PoolStore {
       Listener listener) {
     this.kind = kind;
     this.world = context.world();
-    this.fenced = context.store() instanceof FencedStore;
-    this.strong = fenced || context.voters().isPresent();
     this.aloneFrom = millis();
-    this.older = new OlderDaemons(context.ring(), fenced);
-    this.stamper = Optional.of(context.self()).filter(any -> kind == PoolKind.POOL && !strong);
     List<String> names = disks instanceof OneDisk ? List.of(kind.plural()) : kind.tables();
     for (String name : names) {
       var owner = new TableOwner(listener, name.equals(kind.plural()));
@@ -222,6 +214,9 @@ final class PoolStore {
               disk));
     }
     this.main = tables.get(tables.size() - 1);
+    this.strong = main.shared().limitedTo().isEmpty();
+    this.older = new OlderDaemons(context.ring(), !main.shared().isGossiped());
+    this.stamper = Optional.of(context.self()).filter(any -> kind == PoolKind.POOL && !strong);
     this.large =
         names.contains(LargePools.ENTRIES)
             ? Optional.of(
@@ -275,7 +270,7 @@ final class PoolStore {
   CompletionStage<Void> sync() {
     return CompletableFuture.allOf(
         tables.stream()
-            .map(it -> Recovery.of(it.disk()).sync().toCompletableFuture())
+            .map(it -> it.shared().sync().toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
   }
 
@@ -452,7 +447,7 @@ final class PoolStore {
 
   /** The parts of a large pool come by gossip, and everything in etcd or Consul by a watch. */
   private boolean arrivesLater(PoolResult answer) {
-    return fenced || answer.getLarge();
+    return !main.shared().isGossiped() || answer.getLarge();
   }
 
   /** Whether the version in the leader's answer has yet to reach this table. */

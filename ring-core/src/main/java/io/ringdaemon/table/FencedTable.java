@@ -1,6 +1,5 @@
 package io.ringdaemon.table;
 
-import io.ringdaemon.command.CommandProtocol;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Key;
@@ -9,6 +8,7 @@ import io.ringdaemon.node.Courier;
 import io.ringdaemon.table.CopyExchange.Offer;
 import io.ringdaemon.table.TableKeys.Position;
 import io.ringdaemon.table.internal.FencedStore;
+import io.ringdaemon.table.internal.Lineage;
 import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.table.internal.TableHead;
 import io.ringdaemon.text.Failures;
@@ -16,18 +16,17 @@ import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A table in etcd or Consul that only the ring's leader changes. It applies rules in memory, and
- * writes their changes in batches. The other nodes watch the head, and read what has changed.
+ * writes their changes in {@link Batches}. The other nodes watch the head, and read what has
+ * changed.
  *
  * <pre>
  *   following ──leads──▶ ask the peers for their heads ──▶ read the store ─────────────▶ serving
@@ -48,14 +47,9 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // each chain ends in onFailure
 final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
-  private static final String LEAD_LOST = "the leader changed before the result was stored";
+
   private static final Duration TICK = Duration.ofMillis(250);
   private static final long OFFER_INTERVAL = Duration.ofSeconds(1).toNanos();
-
-  /** A failed request is repeated after half the time that failures have lasted, up to this. */
-  private static final long MAX_PAUSE = Duration.ofSeconds(5).toNanos();
-
-  private static final long LASTING_FAILURE = Duration.ofSeconds(10).toNanos();
 
   private static final long PURGE_INTERVAL = Duration.ofMinutes(1).toNanos();
   private static final Duration TOMBSTONE_AGE = Duration.ofDays(1);
@@ -69,6 +63,7 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   private final TableKeys<V> keys;
   private final TableCopy<V> copy;
   private final CopyExchange<V> exchange;
+  private final Batches<V> batches;
   private final KvStore.Watch watch;
   private @Nullable Term term;
 
@@ -78,14 +73,10 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   private boolean refreshing;
   private boolean storeIsBehind; // the copy, at the last read
   private long offeredAt;
-  private @Nullable Failure failure;
+
   private @Nullable Restore restore;
   private boolean tickScheduled;
   private boolean stopped;
-  private volatile Optional<String> obstacle = Optional.empty();
-
-  /** Failures with less than {@link #LASTING_FAILURE} and no stored batch between them. */
-  private record Failure(String why, long first, long last) {}
 
   /**
    * When this node, as the leader, first found the store behind its copy. No lease is confirmed
@@ -96,42 +87,44 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   private final class Term {
     private final long epoch;
 
-    /** Completes when rules can be applied, or must be refused. */
-    private CompletableFuture<Void> decided = new CompletableFuture<>();
-
     private Optional<String> restoring = Optional.empty(); // why it waits to write a copy back
-    private @Nullable Writer writer; // once it serves
+    private @Nullable Progress progress; // once it serves
 
     private Term(long epoch) {
       this.epoch = epoch;
     }
   }
 
-  private final class Writer {
+  /** What a serving term has written so far. */
+  private final class Progress {
     private final long termId;
     private Position position;
     private V stored = copy.snapshot().table();
-    private V table = stored; // includes both batches
-    private @Nullable Batch sent;
-    private @Nullable Batch open; // collects changes until the other one is stored
+
     private long purgedAt = world.nanoTime();
 
-    private Writer(long termId, Position position) {
+    private Progress(long termId, Position position) {
       this.termId = termId;
       this.position = position;
     }
-
-    /** The latest first. */
-    private Stream<Batch> batches() {
-      return Stream.concat(Stream.ofNullable(open), Stream.ofNullable(sent));
-    }
   }
 
-  private static final class Batch {
-    private final Set<String> ids = new TreeSet<>();
+  private final class Transactions implements Batches.Writer<V> {
+    @Override
+    public boolean checkLead() {
+      FencedTable.this.checkLead();
+      return term != null;
+    }
 
-    /** Completes with why it may not be stored; empty if it is. */
-    private final CompletableFuture<Optional<String>> refusal = new CompletableFuture<>();
+    @Override
+    public Optional<String> obstacle() {
+      return Optional.ofNullable(term).flatMap(it -> it.restoring);
+    }
+
+    @Override
+    public void store(Batches.Batch<V> batch) {
+      write(Objects.requireNonNull(progress()), batch);
+    }
   }
 
   FencedTable(
@@ -141,6 +134,7 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
       String kind,
       Key<V> key,
       TableDisk<V> disk,
+      Lineage<V> lineage,
       Owner<V> owner) {
     this.context = context;
     this.world = context.world();
@@ -148,7 +142,8 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
     this.kind = kind;
     this.owner = owner;
     this.keys = new TableKeys<>(backend, key);
-    this.copy = new TableCopy<>(store, key, keys, disk);
+    this.copy = new TableCopy<>(store, key, keys, disk, lineage);
+    this.batches = new Batches<>(world, key.codec().empty(), id -> false, new Transactions());
     String topic = Courier.topic("copies", key.name());
     this.exchange =
         new CopyExchange<>(
@@ -164,7 +159,7 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   /** A peer has found the store behind its copy. */
   private void onOffer(TableHead head) {
     if (copy.head().isBehind(head)) {
-      if (term != null && (term.writer != null || term.restoring.isPresent())) {
+      if (term != null && (term.progress != null || term.restoring.isPresent())) {
         endTerm("another daemon has a later copy than the store");
       }
       tick();
@@ -173,90 +168,44 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
 
   @Override
   public <R> CompletionStage<Result<R>> apply(Rule<V, R> rule) {
-    return apply(rule, batch -> true);
+    return batches.apply(rule);
   }
 
   @Override
   public <R> CompletionStage<Result<R>> applyTo(String id, Rule<V, R> rule) {
-    return apply(rule, batch -> batch.ids.contains(id));
+    return batches.applyTo(id, rule);
   }
 
-  /** {@code matters} says whether the rule's result may depend on a batch, and must wait for it. */
-  private <R> CompletionStage<Result<R>> apply(Rule<V, R> rule, Predicate<Batch> matters) {
-    checkLead();
-    return term != null && term.writer == null && obstacle.isEmpty()
-        ? term.decided.thenCompose(done -> applyNow(rule, matters))
-        : applyNow(rule, matters);
-  }
-
-  @SuppressWarnings("ReferenceEquality") // rules return the same table if nothing changed
-  private <R> CompletionStage<Result<R>> applyNow(Rule<V, R> rule, Predicate<Batch> matters) {
-    Term current = term;
-    Writer writer = current == null ? null : current.writer;
-    if (current == null || writer == null || current.epoch != context.ownEpoch()) {
-      Optional<String> why = obstacle.or(() -> Optional.ofNullable(failure).map(Failure::why));
-      return CompletableFuture.completedFuture(
-          Result.refused("", why.orElse(CommandProtocol.NO_LEADER)));
-    }
-    Outcome<V, R> outcome = rule.apply(new State<>(writer.table, current.epoch, id -> false));
-    Result<R> result = Result.done("", outcome.result());
-    Optional<Batch> awaited =
-        outcome.table() == writer.table
-            ? writer.batches().filter(matters).findFirst()
-            : Optional.of(add(writer, outcome.table(), outcome.changes().content()));
-    return awaited
-        .map(it -> it.refusal)
-        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
-        .thenApply(refusal -> refusal.map(why -> Result.<R>refused("", why)).orElse(result));
-  }
-
-  private Batch add(Writer writer, V table, List<String> ids) {
-    Batch open = writer.open;
-    if (open == null) {
-      open = new Batch();
-      writer.open = open;
-      world.loop().execute(() -> write(writer));
-    }
-    writer.table = table;
-    open.ids.addAll(ids);
-    return open;
-  }
-
-  private void write(Writer writer) {
-    Batch batch = writer.open;
-    if (!serves(writer) || writer.sent != null || batch == null) {
-      return;
-    }
-    writer.sent = batch;
-    writer.open = null;
-    V next = writer.table;
-    List<String> ids = List.copyOf(batch.ids);
-    keys.write(writer.termId, writer.position, writer.stored, next, ids, copy::advance)
+  private void write(Progress progress, Batches.Batch<V> batch) {
+    V next = batches.table().orElseThrow();
+    List<String> ids = List.copyOf(batch.ids());
+    keys.write(progress.termId, progress.position, progress.stored, next, ids, copy::advance)
         .whenComplete(
             (position, failed) -> {
-              if (serves(writer) && failed != null) {
+              if (serves(progress) && failed != null) {
                 onFailure("the leader can't store changes: ", failed);
-              } else if (serves(writer)) {
-                failure = null;
-                writer.position = position;
-                writer.stored = next;
-                writer.sent = null;
-                batch.refusal.complete(Optional.empty());
-                write(writer);
+              } else if (serves(progress)) {
+                progress.position = position;
+                progress.stored = next;
+                batches.onStored(batch);
               }
             });
   }
 
-  private boolean serves(Writer writer) {
-    return term != null && term.writer == writer;
+  private boolean serves(Progress progress) {
+    return progress() == progress;
+  }
+
+  private @Nullable Progress progress() {
+    return term == null ? null : term.progress;
   }
 
   private void checkLead() {
     long epoch = stopped ? 0 : context.ownEpoch();
     if (term != null && term.epoch != epoch) {
-      endTerm(LEAD_LOST);
+      endTerm(Batches.LEAD_LOST);
     }
-    if (term == null && epoch > 0 && mayRetry()) {
+    if (term == null && epoch > 0 && batches.mayRetry()) {
       begin(new Term(epoch));
       tickSoon();
     }
@@ -270,11 +219,12 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
         .thenCompose(offers -> readLatest(begun, offers))
         .thenCompose(stored -> start(begun, stored))
         .whenComplete(
-            (writer, failed) -> {
+            (progress, failed) -> {
+              checkLead();
               if (term == begun && failed != null) {
                 onFailure("the leader can't take over the table: ", failed);
               } else if (term == begun) {
-                serve(begun, writer);
+                serve(begun, progress);
               }
             });
   }
@@ -298,12 +248,12 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
         && (!stored.isBehind(copy.head()) || TableHead.ORDER.compare(copy.head(), offer) < 0);
   }
 
-  private CompletionStage<Writer> start(Term begun, Position stored) {
+  private CompletionStage<Progress> start(Term begun, Position stored) {
     // The random part tells apart two terms that follow the same restored one.
     long termId =
         Math.max(world.now().toEpochMilli(), copy.head().term()) + world.chance().nextInt(1, 1_000);
     if (term != begun || !stored.head().isBehind(copy.head())) {
-      return CompletableFuture.completedFuture(new Writer(termId, stored));
+      return CompletableFuture.completedFuture(new Progress(termId, stored));
     }
     // Even the latest copy may lack grants that only an unreachable daemon has. They end meanwhile.
     TableKeys.Snapshot<V> latest = copy.snapshot();
@@ -326,51 +276,43 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
                     .thenApply(
                         written -> {
                           copy.advance(new TableKeys.Snapshot<>(written.head(), latest.table()));
-                          return new Writer(termId, written);
+                          return new Progress(termId, written);
                         })
                 : new CompletableFuture<>());
   }
 
-  private void serve(Term begun, Writer writer) {
+  private void serve(Term begun, Progress progress) {
     storeIsBehind = false;
     owner.onLeading();
     begun.restoring = Optional.empty();
-    begun.writer = writer;
-    TableHead head = writer.position.head();
-    if (!head.isEmpty() && head.term() != writer.termId) {
+    begun.progress = progress;
+    batches.begin(progress.stored, begun.epoch, () -> onServing(progress));
+    batches.tick(false);
+  }
+
+  private void onServing(Progress progress) {
+    TableHead head = progress.position.head();
+    if (!head.isEmpty() && head.term() != progress.termId) {
       // A pool spans several tables, and the owner may never change some of them. A late copy of
-      // such a table must not be written back while the others have gone on.
-      add(writer, writer.table, List.of());
+      // such a table must not be written back while the others have gone on. So write its head.
+      batches.rewrite(List.of());
     }
-    owner.onMerged(writer.table);
-    updateObstacle();
-    begun.decided.complete(null);
+    owner.onMerged(progress.stored);
   }
 
   private void onFailure(String what, Throwable cause) {
-    long now = world.nanoTime();
     String why = what + Failures.message(cause);
-    failure = new Failure(why, failure == null ? now : failure.first, now);
+    batches.onFailure(why);
     endTerm(why);
     tickSoon();
   }
 
-  private boolean mayRetry() {
-    return failure == null
-        || world.nanoTime() - failure.last
-            >= Math.min(MAX_PAUSE, (failure.last - failure.first) / 2);
-  }
-
   private void endTerm(String why) {
-    Term ended = term;
-    term = null;
-    if (ended != null) {
+    if (term != null) {
+      term = null;
       exchange.cancel();
-      updateObstacle();
-      Stream.ofNullable(ended.writer)
-          .flatMap(Writer::batches)
-          .forEach(batch -> batch.refusal.complete(Optional.of(why)));
-      ended.decided.complete(null);
+      batches.end(why);
+      batches.tick(false);
     }
   }
 
@@ -387,26 +329,18 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
       offeredAt = now;
       exchange.offerToLeader();
     }
-    if (failure != null && now - failure.last > LASTING_FAILURE && !isStarting()) {
-      failure = null;
+    batches.tick(isStarting());
+    Progress progress = progress();
+    if (progress != null) {
+      purge(progress, now);
     }
-    updateObstacle();
-    Term current = term;
-    if (current != null && current.writer != null) {
-      purge(current.writer, now);
-    } else if (current != null && obstacle.isPresent()) {
-      // Refuse the waiting rules now. Their clients will have given up before the term serves.
-      CompletableFuture<Void> waiting = current.decided;
-      current.decided = new CompletableFuture<>();
-      waiting.complete(null);
-    }
-    if (storeIsBehind || failure != null || watched != null || isStarting()) {
+    if (storeIsBehind || batches.hasFailedLately() || watched != null || isStarting()) {
       tickSoon();
     }
   }
 
   private boolean isStarting() {
-    return term != null && term.writer == null;
+    return term != null && term.progress == null;
   }
 
   /** The owner ticks only while the table has entries. */
@@ -427,9 +361,9 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   /** Reads the store if the watch has shown another head. A leader's own requests go first. */
   private void follow() {
     TableHead shown = watched;
-    Writer writer = term == null ? null : term.writer;
-    boolean busy = refreshing || isStarting() || (writer != null && writer.sent != null);
-    if (shown == null || busy || !mayRetry()) {
+    Progress progress = progress();
+    boolean busy = refreshing || isStarting() || batches.sent().isPresent();
+    if (shown == null || busy || !batches.mayRetry()) {
       return;
     }
     watched = null;
@@ -438,7 +372,7 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
       return;
     }
     refreshing = true;
-    Position before = writer == null ? null : writer.position;
+    Position before = progress == null ? null : progress.position;
     copy.refresh()
         .whenComplete(
             (stored, failed) -> {
@@ -449,10 +383,10 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
                 return;
               }
               storeIsBehind = stored.head().isBehind(copy.head());
-              if (writer != null
-                  && serves(writer)
-                  && writer.sent == null
-                  && writer.position.equals(before)
+              if (progress != null
+                  && serves(progress)
+                  && batches.sent().isEmpty()
+                  && progress.position.equals(before)
                   && !stored.equals(before)) {
                 endTerm("the table in the store isn't the one that this leader has written");
               }
@@ -460,39 +394,28 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
             });
   }
 
-  private void purge(Writer writer, long now) {
-    if (now - writer.purgedAt >= PURGE_INTERVAL) {
-      writer.purgedAt = now;
-      V kept =
-          writer.table.withoutTombstones(world.now().minus(TOMBSTONE_AGE), MAX_TOMBSTONES).value();
-      List<String> ids =
-          writer.table.content().stream().filter(id -> kept.entry(id).isEmpty()).toList();
+  private void purge(Progress progress, long now) {
+    if (now - progress.purgedAt >= PURGE_INTERVAL) {
+      progress.purgedAt = now;
+      V table = batches.table().orElseThrow();
+      V kept = table.withoutTombstones(world.now().minus(TOMBSTONE_AGE), MAX_TOMBSTONES).value();
+      List<String> ids = table.content().stream().filter(id -> kept.entry(id).isEmpty()).toList();
       if (!ids.isEmpty()) {
-        add(writer, kept, ids);
+        batches.replace(kept);
+        batches.rewrite(ids);
       }
     }
-  }
-
-  private void updateObstacle() {
-    obstacle =
-        Optional.ofNullable(term)
-            .flatMap(it -> it.restoring)
-            .or(
-                () ->
-                    Optional.ofNullable(failure)
-                        .filter(it -> it.last - it.first > LASTING_FAILURE)
-                        .map(Failure::why));
   }
 
   /** A node that doesn't lead also says why it can't read the table. */
   @Override
   public Optional<String> obstacle() {
-    return obstacle;
+    return batches.obstacle();
   }
 
   @Override
   public Optional<V> current() {
-    return Optional.ofNullable(term).map(it -> it.writer).map(writer -> writer.table);
+    return batches.table();
   }
 
   @Override
@@ -506,10 +429,40 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   }
 
   @Override
+  public boolean isGossiped() {
+    return false;
+  }
+
+  @Override
+  public Duration leaderOverlap() {
+    return TableBackend.LOCK_TIME;
+  }
+
+  @Override
+  public long lostUntil() {
+    return 0;
+  }
+
+  @Override
+  public double fullness(V table, long moreBytes) {
+    return 0;
+  }
+
+  @Override
+  public Optional<String> tooLarge(V table, double share) {
+    return Optional.empty();
+  }
+
+  @Override
+  public CompletionStage<Void> sync() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
   public void stop() {
     stopped = true;
     watch.cancel();
     exchange.stop();
-    endTerm(LEAD_LOST);
+    endTerm(Batches.LEAD_LOST);
   }
 }

@@ -2,7 +2,6 @@ package io.ringdaemon.table;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.ringdaemon.command.CommandProtocol;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.kv.DateLimit;
@@ -18,6 +17,7 @@ import io.ringdaemon.proto.TableMessage;
 import io.ringdaemon.proto.TableRange;
 import io.ringdaemon.proto.TableState;
 import io.ringdaemon.ring.Health;
+import io.ringdaemon.table.Batches.Batch;
 import io.ringdaemon.table.TableProtocol.Directive;
 import io.ringdaemon.table.internal.ChunkingCourier;
 import io.ringdaemon.table.internal.Recovery;
@@ -26,24 +26,21 @@ import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A table in gossip that only the ring's leader changes. Passes events to a {@link TableProtocol}
  * and executes its directives.
  *
- * <p>Changes are replicated in batches. Until a batch is committed, no answer may contain it and
- * this node's store doesn't spread it. The ids of recent transactions are sent with their changes,
- * so that the next leader doesn't execute them again.
+ * <p>Changes are replicated in {@link Batches}. Until a batch is committed, this node's store
+ * doesn't spread it. The ids of recent transactions are sent with their changes, so that the next
+ * leader doesn't execute them again.
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> the owner limits the table; {@code
  * CommandProtocol} limits how many rules wait.
@@ -52,16 +49,22 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   /** How many removed entries a leader remembers; a node's gossip store keeps as many. */
   public static final int MAX_TOMBSTONES = 10_000;
 
-  private static final String LEAD_LOST = "the leader changed before the result was stored";
   private static final long PURGE_INTERVAL = Duration.ofMillis(500).toNanos();
-  private static final long LASTING_FAILURE = Duration.ofSeconds(10).toNanos();
-  private static final int PIECE = 256 << 10;
 
-  /** A connection takes 1 MiB, and all tables of a ring may be copied at the same time. */
-  private static final int PART = 128 << 10;
+  /**
+   * A batch is replicated in <i>pieces</i> of this size. {@link ChunkingCourier} splits the message
+   * of a larger entry.
+   */
+  private static final int BATCH_PIECE_BYTES = 256 << 10;
+
+  /**
+   * A whole table is sent in <i>parts</i> of this size. A connection takes 1 MiB, and all tables of
+   * a ring may be sent at the same time.
+   */
+  private static final int TABLE_PART_BYTES = 128 << 10;
 
   /** A new leader asks for the first part several times a second, so a slow one gets it often. */
-  private static final int FIRST_PART = 4 << 10;
+  private static final int FIRST_PART_BYTES = 4 << 10;
 
   private final Context context;
   private final World world;
@@ -77,34 +80,30 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   private final ExecutedTransactions executed = new ExecutedTransactions();
   private final KvStore.Watch watch;
   private final VotedTable voted = new VotedTable();
-  private @Nullable Term term; // while the protocol's term is settled
-  private CompletableFuture<Void> settled =
-      new CompletableFuture<>(); // completes when the term is settled, or ends
+  private final Batches<V> batches; // has a term while that of the protocol is settled
+  private List<V> sentPieces = List.of(); // of the batch that is being replicated
+  private V watched; // what the store's watch has reported last
   private long settledEpoch; // of the last term
-  private @Nullable StoreFailure storeFailure; // of all batches since the last that was stored
-  private volatile Optional<String> obstacle = Optional.empty();
+  private long purgedAt;
 
-  private final class Term {
-    private V table = store.get(key); // includes both batches
-    private V watched = table; // what the store's watch has reported last
-    private @Nullable Batch sent;
-    private @Nullable Batch open; // collects changes until the other one is committed
-    private long purgedAt = world.nanoTime();
+  private final class Replication implements Batches.Writer<V> {
+    @Override
+    public boolean checkLead() {
+      execute(protocol.checkLead(world.nanoTime()));
+      return protocol.epoch() > 0;
+    }
 
-    /** The latest first. */
-    private Stream<Batch> batches() {
-      return Stream.concat(Stream.ofNullable(open), Stream.ofNullable(sent));
+    @Override
+    public Optional<String> obstacle() {
+      return protocol.obstacle(world.nanoTime());
+    }
+
+    @Override
+    public void store(Batch<V> batch) {
+      sentPieces = pieces(batch.changes());
+      execute(protocol.replicate(sentPieces.size(), batch.transactions(), world.nanoTime()));
     }
   }
-
-  private final class Batch {
-    private V changes = key.codec().empty();
-    private List<V> pieces = List.of(); // of the changes, once it is sent
-    private final Map<Long, Long> transactions = new HashMap<>();
-    private final CompletableFuture<Boolean> committed = new CompletableFuture<>();
-  }
-
-  private record StoreFailure(String why, long first, long last) {}
 
   /** A part of a whole table. */
   private record Part(TableState.Builder state, Optional<TableRange> range) {
@@ -121,6 +120,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
       String kind,
       Key<V> key,
       TableDisk<V> disk,
+      Recovery<V> recovery,
       Owner<V> owner) {
     this.context = context;
     this.world = context.world();
@@ -130,9 +130,11 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     this.key = key;
     this.owner = owner;
     this.topic = Courier.topic(kind, key.name());
-    this.recovery = Recovery.of(disk);
+    this.recovery = recovery;
+    this.watched = key.codec().empty();
+    this.batches = new Batches<>(world, key.codec().empty(), executed::contains, new Replication());
     this.protocol = new TableProtocol(context.self(), new ClusterView());
-    this.saved = new SavedTable<>(store, key, disk, context.voters().isPresent());
+    this.saved = new SavedTable<>(store, key, disk, recovery, context.voters().isPresent());
     this.courier.receive(topic, this::received);
     this.watch = store.watch(key, this::onValue);
     context.voters().ifPresent(votes -> votes.attach(voted));
@@ -140,82 +142,21 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
 
   @Override
   public <R> CompletionStage<Result<R>> apply(Rule<V, R> rule) {
-    return apply(rule, changes -> true);
+    return batches.apply(rule);
   }
 
   @Override
   public <R> CompletionStage<Result<R>> applyTo(String id, Rule<V, R> rule) {
-    return apply(rule, changes -> changes.entry(id).isPresent());
-  }
-
-  /** {@code matter} says whether the rule's result may depend on a batch, and must wait for it. */
-  private <R> CompletionStage<Result<R>> apply(Rule<V, R> rule, Predicate<V> matter) {
-    execute(protocol.checkLead(world.nanoTime()));
-    return term == null && protocol.epoch() > 0
-        ? settled.thenCompose(done -> applyNow(rule, matter))
-        : applyNow(rule, matter);
-  }
-
-  @SuppressWarnings("ReferenceEquality") // rules return the same table if nothing changed
-  private <R> CompletionStage<Result<R>> applyNow(Rule<V, R> rule, Predicate<V> matter) {
-    Term current = term;
-    Optional<String> stalled = protocol.obstacle(world.nanoTime());
-    if (current == null) {
-      return refusal(stalled.orElse(CommandProtocol.NO_LEADER));
-    }
-    long votedEpoch = context.voters().isPresent() ? protocol.epoch() : 0;
-    Outcome<V, R> outcome = rule.apply(new State<>(current.table, votedEpoch, executed::contains));
-    Result<R> result = Result.done("", outcome.result());
-    boolean changed = outcome.table() != current.table;
-    Optional<Batch> seen = current.batches().filter(it -> matter.test(it.changes)).findFirst();
-    if (!changed && seen.isEmpty()) {
-      return CompletableFuture.completedFuture(result);
-    }
-    if (stalled.isPresent()) {
-      return refusal(stalled.get());
-    }
-    Batch awaited =
-        changed
-            ? add(current, outcome.table(), outcome.changes(), outcome.transactions())
-            : seen.orElseThrow();
-    return awaited.committed.thenApply(it -> it ? result : Result.refused("", LEAD_LOST));
-  }
-
-  private static <R> CompletionStage<Result<R>> refusal(String why) {
-    return CompletableFuture.completedFuture(Result.refused("", why));
-  }
-
-  private Batch add(Term current, V table, V changes, Map<Long, Long> transactions) {
-    Batch open = current.open;
-    if (open == null) {
-      open = new Batch();
-      current.open = open;
-      world.loop().execute(this::replicate);
-    }
-    current.table = table;
-    open.changes = open.changes.merge(changes).value();
-    open.transactions.putAll(transactions);
-    return open;
-  }
-
-  private void replicate() {
-    Term current = term;
-    if (current != null && current.sent == null && current.open != null) {
-      Batch batch = current.open;
-      current.sent = batch;
-      current.open = null;
-      batch.pieces = pieces(batch.changes);
-      execute(protocol.replicate(batch.pieces.size(), batch.transactions, world.nanoTime()));
-    }
+    return batches.applyTo(id, rule);
   }
 
   private List<V> pieces(V entries) {
-    return entries.pieces(PIECE).stream().map(Mergeable.Piece::value).toList();
+    return entries.pieces(BATCH_PIECE_BYTES).stream().map(Mergeable.Piece::value).toList();
   }
 
   private void sendPiece(Directive.SendPiece send) {
-    if (term != null && term.sent != null && !courier.isBusy(send.to(), topic)) {
-      V entries = term.sent.pieces.get(send.piece());
+    if (!sentPieces.isEmpty() && !courier.isBusy(send.to(), topic)) {
+      V entries = sentPieces.get(send.piece());
       send(send.to(), copies.encode(send.to(), send.copy(), entries, store.get(key)));
     }
   }
@@ -226,7 +167,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
 
   @Override
   public Optional<V> current() {
-    return Optional.ofNullable(term).map(current -> current.table);
+    return batches.table();
   }
 
   @Override
@@ -237,6 +178,44 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   @Override
   public Optional<Set<String>> limitedTo() {
     return context.voters().isPresent() ? Optional.empty() : Optional.of(protocol.nodesHeard());
+  }
+
+  @Override
+  public boolean isGossiped() {
+    return true;
+  }
+
+  @Override
+  public Duration leaderOverlap() {
+    return Duration.ZERO;
+  }
+
+  @Override
+  public long lostUntil() {
+    return 0;
+  }
+
+  @Override
+  public double fullness(V table, long moreBytes) {
+    return 0;
+  }
+
+  @Override
+  public Optional<String> tooLarge(V table, double share) {
+    return Optional.empty();
+  }
+
+  @Override
+  public CompletionStage<Void> sync() {
+    return context.voters().isPresent() ? CompletableFuture.completedFuture(null) : recovery.sync();
+  }
+
+  @Override
+  public void reportUndoneEdits(String lost, String pending) {
+    if (!lost.isEmpty()) {
+      recovery.keepUndoneEdits(lost);
+    }
+    recovery.notePendingEdits(pending);
   }
 
   @Override
@@ -251,34 +230,22 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
 
   @Override
   public Optional<String> obstacle() {
-    return obstacle;
+    return batches.obstacle();
   }
 
   @Override
   public void tick() {
     long now = world.nanoTime();
     execute(protocol.onTick(now));
-    if (storeFailure != null && now - storeFailure.last > LASTING_FAILURE) {
-      storeFailure = null;
+    batches.tick(false);
+    if (now - purgedAt >= PURGE_INTERVAL) {
+      purgedAt = now;
+      // Tombstones use memory that entries need.
+      current()
+          .filter(table -> table.tombstones() > MAX_TOMBSTONES)
+          .map(table -> table.withoutTombstones(Instant.EPOCH, MAX_TOMBSTONES).value())
+          .ifPresent(batches::replace);
     }
-    obstacle = protocol.obstacle(now).or(this::lastingFailure);
-    if (obstacle.isPresent()) {
-      // Refuse the waiting rules now. Their clients will have given up before the voters return.
-      wakeWaiting();
-    }
-    Term current = term;
-    if (current != null && now - current.purgedAt >= PURGE_INTERVAL) {
-      current.purgedAt = now;
-      if (current.table.tombstones() > MAX_TOMBSTONES) { // they use memory that entries need
-        current.table = current.table.withoutTombstones(Instant.EPOCH, MAX_TOMBSTONES).value();
-      }
-    }
-  }
-
-  private Optional<String> lastingFailure() {
-    return Optional.ofNullable(storeFailure)
-        .filter(it -> it.last - it.first > LASTING_FAILURE)
-        .map(it -> "the leader can't store changes: " + it.why);
   }
 
   @Override
@@ -320,9 +287,9 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
       } else if (directive instanceof Directive.Settle) {
         settle();
       } else if (directive instanceof Directive.Save save) {
-        save(save.batch());
+        batches.sent().ifPresent(batch -> save(batch, save.batch()));
       } else if (directive instanceof Directive.Commit commit) {
-        commit(commit.receivers());
+        batches.sent().ifPresent(batch -> commit(batch, commit.receivers()));
       } else if (directive instanceof Directive.AnswerPrepare answer) {
         answerPrepare(answer.leader(), answer.prepare());
       } else if (directive instanceof Directive.Store changes) {
@@ -348,32 +315,32 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   }
 
   private void endTerm() {
-    Term ended = term;
-    term = null;
+    sentPieces = List.of();
     copies.endTerm();
-    wakeWaiting();
-    if (ended != null) {
-      ended.batches().forEach(batch -> batch.committed.complete(false));
-    }
+    batches.end(Batches.LEAD_LOST);
   }
 
   private void settle() {
-    if (term == null && protocol.isSettled()) { // an earlier directive may have ended it
+    if (current().isEmpty() && protocol.isSettled()) { // an earlier directive may have ended it
       if (settledEpoch != protocol.epoch()) {
         owner.onTakeover(inheritedLeaseAge());
       }
       owner.onLeading();
-      Term begun = new Term();
-      term = begun;
-      owner.onMerged(begun.table);
-      if (context.voters().isPresent() && settledEpoch == protocol.epoch()) {
-        // Rules assume that an entry with this epoch is committed. But this node has had a term
-        // with this epoch before, which may have left uncommitted entries. So replicate them all.
-        add(begun, begun.table, begun.table, Map.of());
-      }
-      settledEpoch = protocol.epoch();
-      wakeWaiting();
+      V table = store.get(key);
+      watched = table;
+      batches.begin(
+          table, context.voters().isPresent() ? protocol.epoch() : 0, () -> onSettled(table));
     }
+  }
+
+  private void onSettled(V table) {
+    owner.onMerged(table);
+    if (context.voters().isPresent() && settledEpoch == protocol.epoch()) {
+      // Rules assume that an entry with this epoch is committed. But this node has had a term
+      // with this epoch before, which may have left uncommitted entries. So replicate them all.
+      batches.rewrite(table.content());
+    }
+    settledEpoch = protocol.epoch();
   }
 
   /** Without voters, a node that doesn't answer is taken to have stopped when the term began. */
@@ -384,51 +351,29 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
         .orElseGet(() -> Duration.ofNanos(protocol.sinceLastAnswer(world.nanoTime())));
   }
 
-  private void wakeWaiting() {
-    CompletableFuture<Void> waiting = settled;
-    settled = new CompletableFuture<>();
-    waiting.complete(null);
+  private void save(Batch<V> batch, long id) {
+    var unused =
+        saved
+            .flush(batch.changes())
+            .whenComplete(
+                (done, failure) ->
+                    execute(protocol.onSaved(id, failure == null, world.nanoTime())));
   }
 
-  private void save(long batch) {
-    if (term != null && term.sent != null) {
-      var unused =
-          saved
-              .flush(term.sent.changes)
-              .whenComplete(
-                  (done, failure) ->
-                      execute(protocol.onSaved(batch, failure == null, world.nanoTime())));
-    }
-  }
-
-  private void commit(Set<NodeLife> receivers) {
-    Term current = term;
-    if (current == null || current.sent == null) {
-      return;
-    }
-    Batch batch = current.sent;
-    CompletionStage<V> written = store.cas(key, held -> held.merge(batch.changes).value());
+  private void commit(Batch<V> batch, Set<NodeLife> receivers) {
+    sentPieces = List.of();
+    CompletionStage<V> written = store.cas(key, held -> held.merge(batch.changes()).value());
     var unused =
         written.whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                long now = world.nanoTime();
-                storeFailure =
-                    new StoreFailure(
-                        Failures.message(failure),
-                        storeFailure == null ? now : storeFailure.first,
-                        now);
+                batches.onFailure("the leader can't store changes: " + Failures.message(failure));
                 execute(protocol.stop()); // the next term begins with what the store has
                 return;
               }
-              storeFailure = null;
-              store.sentTo(key, batch.changes, receivers);
-              batch.transactions.forEach(executed::add);
-              current.sent = null;
-              if (current.open != null) {
-                world.loop().execute(this::replicate);
-              }
-              batch.committed.complete(true);
+              store.sentTo(key, batch.changes(), receivers);
+              batch.transactions().forEach(executed::add);
+              batches.onStored(batch);
             });
   }
 
@@ -437,7 +382,8 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
       return; // with an earlier answer
     }
     String from = prepare.getRange().getFrom();
-    boolean same = from.isEmpty() && digest(store.get(key)) == prepare.getClaim();
+    long leadersDigest = prepare.getClaim(); // the field is named after its kind of message
+    boolean same = from.isEmpty() && digest(store.get(key)) == leadersDigest;
     V table = same ? key.codec().empty() : store.get(key);
     if (prepare.getEpoch()
         == Acceptor.NO_LEADER) { // the sender only wants to know whether there is an entry
@@ -455,10 +401,10 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   }
 
   private void sendSnapshot(Directive.SendSnapshot snapshot) {
-    if (term == null || courier.isBusy(snapshot.to(), topic)) {
+    V table = current().orElse(null);
+    if (table == null || courier.isBusy(snapshot.to(), topic)) {
       return;
     }
-    V table = term.table;
     for (Part part :
         snapshot.from().map(from -> List.of(part(table, from))).orElseGet(() -> allParts(table))) {
       TableMessage.Builder message = part.message(snapshot.epoch(), snapshot.id());
@@ -470,9 +416,10 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   }
 
   private void saveSnapshot(long id) {
-    if (term != null) {
-      saved.flush(term.table).thenRun(() -> protocol.onSnapshotStored(context.self(), id));
-    }
+    current()
+        .ifPresent(
+            table ->
+                saved.flush(table).thenRun(() -> protocol.onSnapshotStored(context.self(), id)));
   }
 
   /**
@@ -485,7 +432,9 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     for (EntryMap.Entry<?> entry : table.entries()) {
       if (entry.id().compareTo(from) >= 0) {
         bytes += entry.size();
-        if (from.isEmpty() ? bytes > FIRST_PART : bytes > PART && !ids.isEmpty()) {
+        if (from.isEmpty()
+            ? bytes > FIRST_PART_BYTES
+            : bytes > TABLE_PART_BYTES && !ids.isEmpty()) {
           range.setNext(entry.id());
           break;
         }
@@ -557,11 +506,12 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
    * Merges changes that arrive by gossip into the leader's table, for example after a partition.
    */
   private void onValue(V value) {
-    Term current = term;
-    if (current != null) {
-      V changes = current.watched.differenceTo(value).entries();
-      current.watched = value;
-      current.table = current.table.merge(changes).value();
+    V before = watched;
+    watched = value;
+    V table = current().orElse(null);
+    if (table != null) {
+      V changes = before.differenceTo(value).entries();
+      batches.replace(table.merge(changes).value());
       owner.onMerged(changes);
     }
   }

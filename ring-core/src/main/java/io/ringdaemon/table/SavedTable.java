@@ -42,10 +42,15 @@ public final class SavedTable<V extends EntryMap<?, V>> {
   private Copy<V> confirmed;
 
   public SavedTable(KvStore store, Key<V> key, TableDisk<V> disk, boolean hasVoters) {
+    this(store, key, disk, Tables.recovery(disk, key), hasVoters);
+  }
+
+  SavedTable(
+      KvStore store, Key<V> key, TableDisk<V> disk, Recovery<V> recovery, boolean hasVoters) {
     this.store = store;
     this.key = key;
     this.disk = disk;
-    this.recovery = Recovery.of(disk);
+    this.recovery = recovery;
     recovery.setHead(TableHead.NONE); // the ring may have been in etcd or Consul before
     this.confirmed = disk.atStart().orElse(new Copy<>(key.codec().empty(), !hasVoters));
     this.ahead = key.codec().empty();

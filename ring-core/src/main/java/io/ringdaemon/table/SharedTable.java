@@ -9,7 +9,6 @@ import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Ring;
-import io.ringdaemon.table.internal.FencedStore;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.Map;
@@ -25,8 +24,12 @@ import org.jspecify.annotations.Nullable;
  * in etcd and Consul on any node ({@link StoreTable}) or on the leader ({@link FencedTable}).
  *
  * <p><b>Guarantees</b> ({@code SharedTableContract}): a rule sees all changes that were answered
- * before it, and is answered once its changes and all that it saw are stored. A rule that is
- * refused or fails may have taken effect.
+ * before it, and is answered once its changes and all that it saw are stored ({@link Batches}). A
+ * rule that is refused or fails may have taken effect.
+ *
+ * <p>Only the table knows where it is kept; its owner asks it for what follows from that. Methods
+ * that were added after the first release have defaults for compatibility. Those that safety
+ * depends on throw.
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> the rules limit the table.
  */
@@ -129,12 +132,7 @@ public interface SharedTable<V> {
       Key<V> key,
       TableDisk<V> disk,
       Owner<V> owner) {
-    if (courier == null) {
-      return new StoreTable<>(context.store(), key, owner);
-    }
-    return context.store() instanceof FencedStore store
-        ? new FencedTable<>(context, store, courier, kind, key, disk, owner)
-        : new LeaderTable<>(context, courier, kind, key, disk, owner);
+    return Tables.open(context, courier, kind, key, disk, owner);
   }
 
   /** Applies a rule. Refuses if this node may not change the table; fails if the store does. */
@@ -175,6 +173,66 @@ public interface SharedTable<V> {
   /** Whether a node has {@code table_log}; empty if it hasn't said so lately. */
   default Optional<Boolean> hasLog(NodeLife node) {
     return Optional.empty();
+  }
+
+  /**
+   * Whether nodes merge entries into their own copies. Otherwise these only follow etcd or Consul.
+   */
+  default boolean isGossiped() {
+    throw new UnsupportedOperationException();
+  }
+
+  /**
+   * For how long a former leader may still answer after {@link Owner#onLeading}, because a store
+   * can end a lock before its holder knows.
+   */
+  default Duration leaderOverlap() {
+    throw new UnsupportedOperationException();
+  }
+
+  /**
+   * A time after the dates of all changes that a restored store has lost for good, in Unix
+   * milliseconds; 0 if none are known. New versions must exceed it, because the lost ones may have
+   * been dated by a clock that was ahead.
+   */
+  default long lostUntil() {
+    throw new UnsupportedOperationException();
+  }
+
+  /**
+   * A quick estimate of the share of the store's largest value that this table would take with
+   * {@code moreBytes}. It is exact for the stored table, and 0 unless the table is one value in
+   * etcd or Consul.
+   */
+  default double fullness(V table, long moreBytes) {
+    throw new UnsupportedOperationException();
+  }
+
+  /**
+   * Why this table doesn't fit into a {@code share} of that value; empty if it does. This is exact,
+   * and encodes the table.
+   */
+  default Optional<String> tooLarge(V table, double share) {
+    throw new UnsupportedOperationException();
+  }
+
+  /**
+   * Completes when the answered changes are on a disk, or this node's disk has failed or is slow.
+   * With voters or a store, they are there already.
+   */
+  default CompletionStage<Void> sync() {
+    throw new UnsupportedOperationException();
+  }
+
+  /**
+   * Keeps edits that a merge has undone for the operator, in words. Only for a table that is {@link
+   * #limitedTo} some nodes.
+   *
+   * @param lost those that are lost for good; may be empty
+   * @param pending all that are being made again; may be empty
+   */
+  default void reportUndoneEdits(String lost, String pending) {
+    throw new UnsupportedOperationException();
   }
 
   /** Must be called several times a second while the table is in use. */

@@ -1,9 +1,13 @@
 package io.ringdaemon.table;
 
 import io.ringdaemon.command.Result;
+import io.ringdaemon.kv.DateLimit;
+import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
-import io.ringdaemon.kv.Mergeable;
+import io.ringdaemon.table.internal.ValueStore;
+import io.ringdaemon.time.World;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** A table in a store that orders changes itself: each node applies rules by compare-and-set. */
-record StoreTable<V extends Mergeable<V>>(KvStore store, Key<V> key, Owner<V> owner)
+record StoreTable<V extends EntryMap<?, V>>(
+    World world, KvStore store, ValueStore values, Key<V> key, Owner<V> owner)
     implements SharedTable<V> {
   private record Attempt<R>(R result, boolean changed) {}
 
@@ -60,6 +65,42 @@ record StoreTable<V extends Mergeable<V>>(KvStore store, Key<V> key, Owner<V> ow
   @Override
   public Optional<Set<String>> limitedTo() {
     return Optional.empty();
+  }
+
+  @Override
+  public boolean isGossiped() {
+    return false;
+  }
+
+  @Override
+  public Duration leaderOverlap() {
+    return Duration.ZERO;
+  }
+
+  @Override
+  public long lostUntil() {
+    long until = values.lostUntil(key.name()).toEpochMilli();
+    return until < DateLimit.millis(world.now()) ? until : 0;
+  }
+
+  /** Removed bytes count as compressed like the others, and added bytes as not compressed. */
+  @Override
+  public double fullness(V table, long moreBytes) {
+    long before = store.get(key).totals().bytes();
+    long after = table.totals().bytes();
+    double stored = (double) values.storedBytes(key);
+    double bytes = after < before ? stored * after / before : stored + after - before;
+    return (bytes + moreBytes) / values.maxBytes(key);
+  }
+
+  @Override
+  public Optional<String> tooLarge(V table, double share) {
+    return values.tooLarge(key, table, share);
+  }
+
+  @Override
+  public CompletionStage<Void> sync() {
+    return CompletableFuture.completedFuture(null);
   }
 
   @Override

@@ -5,7 +5,7 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.table.TableKeys.Position;
 import io.ringdaemon.table.TableKeys.Snapshot;
 import io.ringdaemon.table.internal.FencedStore;
-import io.ringdaemon.table.internal.Recovery;
+import io.ringdaemon.table.internal.Lineage;
 import io.ringdaemon.table.internal.TableHead;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,21 +24,22 @@ final class TableCopy<V extends EntryMap<?, V>> {
   private final Key<V> key;
   private final TableKeys<V> keys;
   private final TableDisk<V> disk;
-  private final Recovery<V> recovery;
+  private final Lineage<V> lineage;
   private Snapshot<V> snapshot;
 
-  TableCopy(FencedStore store, Key<V> key, TableKeys<V> keys, TableDisk<V> disk) {
+  TableCopy(
+      FencedStore store, Key<V> key, TableKeys<V> keys, TableDisk<V> disk, Lineage<V> lineage) {
     this.store = store;
     this.key = key;
     this.keys = keys;
     this.disk = disk;
-    this.recovery = Recovery.of(disk);
+    this.lineage = lineage;
     V empty = key.codec().empty();
     V saved = disk.atStart().map(TableDisk.Copy::table).orElse(empty);
-    this.snapshot = new Snapshot<>(recovery.head(), recovery.head().isEmpty() ? empty : saved);
+    this.snapshot = new Snapshot<>(lineage.head(), lineage.head().isEmpty() ? empty : saved);
     // A file without a head is from the time when this ring was in gossip.
-    if (recovery.head().isEmpty() && saved.entries().size() > saved.tombstones()) {
-      recovery.keepReplaced(saved);
+    if (lineage.head().isEmpty() && saved.entries().size() > saved.tombstones()) {
+      lineage.keepReplaced(saved);
       var unused = disk.flush(new TableDisk.Copy<>(empty, true));
     }
     store.publish(key, snapshot.table());
@@ -87,11 +88,11 @@ final class TableCopy<V extends EntryMap<?, V>> {
   /** Takes a state that the store or a peer has. */
   void replace(Snapshot<V> next) {
     if (!next.head().includes(head())) {
-      recovery.keepReplaced(snapshot.table());
+      lineage.keepReplaced(snapshot.table());
     }
     snapshot = next;
     if (!next.head().isEmpty()) {
-      recovery.setHead(next.head());
+      lineage.setHead(next.head());
       // A pool spans several tables. With save, a large one could reach the disk many seconds after
       // the others.
       var unused = disk.flush(new TableDisk.Copy<>(next.table(), true));

@@ -1,6 +1,7 @@
 package io.ringdaemon.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.internal.MeshState;
@@ -14,7 +15,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.table.internal.FencedStore;
-import io.ringdaemon.table.internal.Recovery;
+import io.ringdaemon.table.internal.Lineage;
 import io.ringdaemon.table.internal.TableHead;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.VirtualTime;
@@ -48,7 +49,7 @@ class FencedTableTest extends SharedTableContract {
     IntStream.range(0, 3).forEach(i -> nodes.add(new Node(i, 1, new Disk())));
   }
 
-  private static final class Disk implements TableDisk<RingDesc>, Recovery<RingDesc> {
+  private static final class Disk implements TableDisk<RingDesc>, Lineage<RingDesc> {
     private final List<RingDesc> replaced = new ArrayList<>();
     private Optional<Copy<RingDesc>> copy = Optional.empty();
     private TableHead head = TableHead.NONE;
@@ -66,6 +67,21 @@ class FencedTableTest extends SharedTableContract {
     public CompletionStage<Void> flush(Copy<RingDesc> next) {
       copy = Optional.of(next);
       return new CompletableFuture<>(); // no change may wait for a node's disk
+    }
+
+    @Override
+    public boolean hasDamagedCopy() {
+      throw new AssertionError("only for gossip");
+    }
+
+    @Override
+    public long founded() {
+      throw new AssertionError("only for gossip");
+    }
+
+    @Override
+    public void setFounded(long epoch) {
+      throw new AssertionError("only for gossip");
     }
 
     @Override
@@ -214,6 +230,12 @@ class FencedTableTest extends SharedTableContract {
     };
   }
 
+  private String refusal(Writer writer) {
+    var answer = writer.apply(READ);
+    time.runUntil(Duration.ofMillis(300), answer::isDone);
+    return answer.join().why();
+  }
+
   private void assertAllHave(int entries) {
     runFor(1);
     assertThat(nodes).map(Node::entries).containsOnly(entries);
@@ -307,7 +329,7 @@ class FencedTableTest extends SharedTableContract {
     store.restore(snapshot, raised);
     runFor(RESTORE - 2);
     assertThat(store.restores).containsExactly("test");
-    assertThat(writer.apply(READ).join().why()).contains("restored", "15 s");
+    assertThat(refusal(writer)).contains("restored", "15 s");
     assertThat(nodes).map(Node::entries).containsOnly(3);
     runFor(2);
     assertThat(done(writer.apply(add(1)))).isEqualTo(4);
@@ -437,10 +459,27 @@ class FencedTableTest extends SharedTableContract {
     restart(2, new Disk());
     Writer writer = writer(2);
     runFor(20);
-    assertThat(writer.apply(READ).join().why()).contains("table/entries/", "key table/head");
+    assertThat(refusal(writer)).contains("table/entries/", "key table/head");
     store.put("table/head", Optional.empty());
     runFor(RESTORE + 6);
     assertThat(done(writer.apply(READ))).isEqualTo(2);
     assertAllHave(2);
+  }
+
+  @Test
+  void aDiskThatKeepsNoHeadIsRefused() {
+    Node node = nodes.get(0);
+    var context =
+        new SharedTable.Context(
+            node.loop.world(),
+            node.copies,
+            node.self,
+            this::ring,
+            Optional::empty,
+            Optional.empty());
+    assertThatThrownBy(
+            () ->
+                SharedTable.open(context, node, "test", KEY, TableDisk.none(RingDesc.EMPTY), node))
+        .hasMessageContaining("keeps no head");
   }
 }

@@ -7,6 +7,7 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.model.RingDesc;
+import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,5 +120,26 @@ abstract class SharedTableContract {
     failStore(0, false);
     runFor(4);
     assertThat(done(writer.apply(add(1)))).isBetween(2, 3);
+  }
+
+  @Test
+  void itAnswersWhatFollowsFromWhereItIsKept() {
+    Writer writer = writer(0);
+    done(writer.apply(add(1)));
+    SharedTable<RingDesc> table = writer.table();
+    boolean hasStoreLock = !table.isGossiped() && !table.hasManyWriters();
+
+    writer
+        .loop()
+        .enter(
+            () -> {
+              RingDesc current = table.current().orElseThrow();
+              assertThat(table.lostUntil()).isZero();
+              assertThat(table.tooLarge(current, 1)).isEmpty();
+              assertThat(table.fullness(current, 0)).isZero();
+              assertThat(table.sync()).isCompleted();
+              assertThat(table.leaderOverlap())
+                  .isEqualTo(hasStoreLock ? TableBackend.LOCK_TIME : Duration.ZERO);
+            });
   }
 }

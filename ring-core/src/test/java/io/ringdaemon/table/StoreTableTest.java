@@ -4,6 +4,7 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.kv.SharedStore;
+import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +58,9 @@ class StoreTableTest extends SharedTableContract {
 
   @Override
   Writer writer(int node) {
-    return new Writer(nodes.get(node).loop, new StoreTable<>(nodes.get(node), KEY, () -> {}));
+    var loop = nodes.get(node).loop;
+    return new Writer(
+        loop, new StoreTable<>(loop.world(), nodes.get(node), ValueStore.IN_MEMORY, KEY, () -> {}));
   }
 
   @Override

@@ -191,7 +191,7 @@ final class KeyWriter<V extends Mergeable<V>> {
       fail(written, refused);
       return;
     }
-    Optional<String> tooLarge = tooLarge(link.backend(), key, bytes);
+    Optional<String> tooLarge = tooLarge(link.backend(), key, bytes, link.backend().largestValue());
     if (tooLarge.isEmpty()) {
       send(written, bytes);
     } else if (written.size() > 1) {
@@ -201,12 +201,12 @@ final class KeyWriter<V extends Mergeable<V>> {
     }
   }
 
-  static Optional<String> tooLarge(Backend backend, Key<?> key, byte[] value) {
-    return value.length <= backend.largestValue()
+  static Optional<String> tooLarge(Backend backend, Key<?> key, byte[] value, long limit) {
+    return value.length <= limit
         ? Optional.empty()
         : Optional.of(
             "%s would take %d bytes, and %s takes %d"
-                .formatted(key, value.length, backend.name(), backend.largestValue()));
+                .formatted(key, value.length, backend.name(), limit));
   }
 
   private void send(List<Change> changes, byte[] bytes) {
@@ -219,6 +219,9 @@ final class KeyWriter<V extends Mergeable<V>> {
                     answered(changes, outcome);
                   } else {
                     StoreException why = StoreException.of(failure);
+                    if (why.reason() == Reason.TOO_LARGE) {
+                      value.onTooLarge(bytes.length);
+                    }
                     contact.writeFailed(why, key.name(), bytes);
                     checkBackend.run();
                     retryAfterFailure(changes, why);

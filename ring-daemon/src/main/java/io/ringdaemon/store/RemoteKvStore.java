@@ -7,9 +7,8 @@ import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.kv.StoredMap;
 import io.ringdaemon.kv.Watchers;
 import io.ringdaemon.metrics.Metrics;
-import io.ringdaemon.snapshot.internal.LimitedValues;
-import io.ringdaemon.table.internal.LostChanges;
 import io.ringdaemon.table.internal.TableBackend;
+import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +30,7 @@ import java.util.function.UnaryOperator;
  * <p><b>Threading:</b> confined to the loop; {@link #trouble} from any thread. <b>Bounds:</b> for
  * each key one watch, one read and one write at a time; keys come from the configuration.
  */
-public final class RemoteKvStore implements KvStore, LostChanges, LimitedValues {
+public final class RemoteKvStore implements KvStore, ValueStore {
   /**
    * Limits of retries and waiting.
    *
@@ -51,7 +50,7 @@ public final class RemoteKvStore implements KvStore, LostChanges, LimitedValues 
     /** A read has shown that the key still has the last state. */
     default void onUnchanged() {}
 
-    /** See {@link LostChanges#lostUntil}. */
+    /** See {@link ValueStore#lostUntil}. */
     default Instant lostUntil() {
       return Instant.EPOCH;
     }
@@ -179,8 +178,19 @@ public final class RemoteKvStore implements KvStore, LostChanges, LimitedValues 
   }
 
   @Override
-  public <V extends Mergeable<V>> Optional<String> tooLarge(Key<V> key, V value) {
-    return KeyWriter.tooLarge(link.backend(), key, StoredForm.encode(key.codec(), value));
+  public long storedBytes(Key<?> key) {
+    return slot(key).value.size();
+  }
+
+  @Override
+  public long maxBytes(Key<?> key) {
+    return Math.min(link.backend().largestValue(), slot(key).value.refusedSize() - 1);
+  }
+
+  @Override
+  public <V extends Mergeable<V>> Optional<String> tooLarge(Key<V> key, V value, double share) {
+    return KeyWriter.tooLarge(
+        link.backend(), key, StoredForm.encode(key.codec(), value), (long) (share * maxBytes(key)));
   }
 
   /** Stops following all keys. The caller closes the backend. On the loop. */

@@ -30,6 +30,7 @@ final class RemoteValue<V extends Mergeable<V>> {
   private V view;
   private long revision;
   private long asOf;
+  private long refusedSize = Long.MAX_VALUE;
   private boolean loaded;
   private Optional<String> valueProblem = Optional.empty();
 
@@ -57,6 +58,23 @@ final class RemoteValue<V extends Mergeable<V>> {
 
   long asOf() {
     return asOf;
+  }
+
+  /** Of the last state, in bytes. */
+  int size() {
+    return bytes == null ? 0 : bytes.length;
+  }
+
+  /**
+   * The smallest size that the backend has refused, and not taken since. Its limit may be below the
+   * default.
+   */
+  long refusedSize() {
+    return refusedSize;
+  }
+
+  void onTooLarge(int size) {
+    refusedSize = Math.min(refusedSize, size);
   }
 
   /** Whether the key has been read, even if its value can't be used. */
@@ -87,6 +105,9 @@ final class RemoteValue<V extends Mergeable<V>> {
     asOf = stored.asOf();
     revision = stored.revision();
     bytes = next;
+    if (!isSame && size() >= refusedSize) {
+      refusedSize = Long.MAX_VALUE;
+    }
     if (isSame && valueProblem.isEmpty()) {
       unchanged.run(); // most reads end here, and decoding a large table takes long
       return;

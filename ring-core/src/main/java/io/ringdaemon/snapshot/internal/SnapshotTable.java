@@ -5,6 +5,7 @@ import io.ringdaemon.proto.SnapshotEntry;
 import io.ringdaemon.proto.SnapshotPart;
 import io.ringdaemon.proto.SnapshotResult.Effect;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -51,5 +52,14 @@ public interface SnapshotTable<V> {
   /** Throws if the table has refused a rule. */
   static <T> T done(Result<T> result) {
     return result.effect().orElseThrow(() -> new IllegalStateException(result.why()));
+  }
+
+  /** Refuses a restore that leads to a value that is {@code tooLarge} for etcd or Consul. */
+  static void requireFit(Optional<String> tooLarge) {
+    if (tooLarge.isPresent()) {
+      throw new SnapshotRefusedException(
+          "The snapshot doesn't fit into the store: %s. Use a cluster with voters."
+              .formatted(tooLarge.get()));
+    }
   }
 }

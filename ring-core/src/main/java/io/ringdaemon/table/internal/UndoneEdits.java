@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -81,7 +82,7 @@ public final class UndoneEdits<E> {
 
   private final Loop loop;
   private final Supplier<Ring> ring;
-  private final Recovery<?> recovery;
+  private final BiConsumer<String, String> report;
   private final Kind<E> kind;
 
   /** By ID: the last seen version of each entry that has stamps. */
@@ -91,10 +92,12 @@ public final class UndoneEdits<E> {
   private boolean redoing; // a round over the pending edits is due or under way
   private boolean stopped;
 
-  public UndoneEdits(Loop loop, Supplier<Ring> ring, Recovery<?> recovery, Kind<E> kind) {
+  /** {@code report}: see {@code SharedTable.reportUndoneEdits}. */
+  public UndoneEdits(
+      Loop loop, Supplier<Ring> ring, BiConsumer<String, String> report, Kind<E> kind) {
     this.loop = loop;
     this.ring = ring;
-    this.recovery = recovery;
+    this.report = report;
     this.kind = kind;
   }
 
@@ -207,10 +210,8 @@ public final class UndoneEdits<E> {
   }
 
   private void write(List<E> lost) {
-    if (!lost.isEmpty()) {
-      recovery.keepUndoneEdits(text(lost));
-    }
-    recovery.notePendingEdits(
+    report.accept(
+        lost.isEmpty() ? "" : text(lost),
         pending.isEmpty() ? "" : text(pending.values().stream().map(it -> it.edited).toList()));
   }
 

@@ -9,6 +9,7 @@ import io.ringdaemon.daemon.config.ServerConfig;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.local.Watchdog;
+import io.ringdaemon.daemon.peers.StorePeerWarnings;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.KeptFileWarnings;
@@ -19,7 +20,6 @@ import io.ringdaemon.daemon.runtime.PartitionRuntime;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
-import io.ringdaemon.daemon.runtime.StorePeerWarnings;
 import io.ringdaemon.daemon.runtime.StoreWarnings;
 import io.ringdaemon.daemon.runtime.Stores;
 import io.ringdaemon.daemon.runtime.Voters;
@@ -228,7 +228,8 @@ public final class Startup {
     Map<String, PartitionRuntime> partitionRings =
         node.create(() -> partitionRings(node, partitionPlaces, rings));
     run.accept(new LoneGossip(node, rings.values()));
-    run.accept(new StorePeerWarnings(rings.values()));
+    run.accept(
+        new StorePeerWarnings(rings.values().stream().flatMap(it -> it.peers().stream()).toList()));
     Locks.start(node, rings).forEach(run);
     RefusedJobs refusedJobs = new RefusedJobs(loop::nanoTime, server.httpListenAddress());
     Jobs.start(node, rings, refusedJobs).forEach(run);

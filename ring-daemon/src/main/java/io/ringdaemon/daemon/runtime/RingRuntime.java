@@ -8,6 +8,7 @@ import io.ringdaemon.daemon.config.RingConfig;
 import io.ringdaemon.daemon.disk.EpochFile;
 import io.ringdaemon.daemon.disk.TokensFile;
 import io.ringdaemon.daemon.hooks.Hooks;
+import io.ringdaemon.daemon.peers.StorePeers;
 import io.ringdaemon.election.LeaderLock;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.Majority;
@@ -112,7 +113,12 @@ public final class RingRuntime {
             : Optional.empty();
     this.peers =
         joinsThroughStore(node, options)
-            ? Optional.of(new StorePeers(node, store, member))
+            ? node.gossip()
+                .map(
+                    it ->
+                        new StorePeers.Node(
+                            node.world(), node.self(), node.config(), it.mesh(), it.store()))
+                .map(it -> new StorePeers(it, store.store(), store.remotes(), member))
             : Optional.empty();
     store.mirrorTables();
     restartGrace(node.config().restartGrace());
@@ -306,7 +312,7 @@ public final class RingRuntime {
   }
 
   /** Empty unless the daemons of this ring find each other in its store. Any thread. */
-  Optional<StorePeers> peers() {
+  public Optional<StorePeers> peers() {
     return peers;
   }
 

@@ -837,7 +837,7 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "stores: leases count from before the last leader has stopped",
               CORE + "pool/PoolStore.java",
-              "fenced ? TableBackend.LOCK_TIME.toMillis() : 0",
+              "main.shared().leaderOverlap().toMillis()",
               "0",
               "store-ends-a-lock-early"),
           new Mutation(

@@ -38,7 +38,10 @@ final class EngineSupervisor {
   private static final Duration GRACE = Duration.ofSeconds(15);
   private static final Logger LOG = LoggerFactory.getLogger(EngineSupervisor.class);
 
-  /** What an engine and its transport need. */
+  /**
+   * The objects that outlive a restart of scalecube. Each restart builds its engine, transport and
+   * pings from them.
+   */
   record Parts(
       World world,
       MeshConfig config,

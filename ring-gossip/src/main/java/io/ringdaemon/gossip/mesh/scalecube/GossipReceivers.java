@@ -41,7 +41,9 @@ final class GossipReceivers {
     if (SwimRecords.hasOnlyJoins(gossip)) {
       return parts.rules().fewConnections() && fanout.many() ? ofJoin(gossip) : Set.of(drawn);
     }
-    return parts.rules().calmsDown() && fanout.large() ? ofOthers(gossip, drawn) : Set.of(drawn);
+    return parts.rules().backsOffUnderLoad() && fanout.large()
+        ? ofOthers(gossip, drawn)
+        : Set.of(drawn);
   }
 
   /** Whether scalecube only repeats a join that the relays have got. Any thread. */
@@ -54,7 +56,7 @@ final class GossipReceivers {
     if (!relays.isEmpty()) {
       relayedJoins.add(join.getGossip());
     }
-    return parts.rules().calmsDown() && catchUp.isActive()
+    return parts.rules().backsOffUnderLoad() && catchUp.isActive()
         ? relays.stream()
             .limit(RELAYS_OF_MANY_JOINS)
             .collect(Collectors.toCollection(LinkedHashSet::new))

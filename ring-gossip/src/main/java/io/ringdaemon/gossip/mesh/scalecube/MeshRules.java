@@ -9,9 +9,12 @@ package io.ringdaemon.gossip.mesh.scalecube;
  *     a node asks for the news of a start that it has missed
  * @param fewConnections whether a node of a large cluster pings only its {@link Neighbours}, and
  *     whether {@link Fanout#many} applies
- * @param calmsDown whether docs/dev/reference/gossip.md, "Overload", applies
+ * @param backsOffUnderLoad whether docs/dev/reference/gossip.md, "Overload", applies
  */
 record MeshRules(
-    boolean checksSuspicions, boolean largeClusters, boolean fewConnections, boolean calmsDown) {
+    boolean checksSuspicions,
+    boolean largeClusters,
+    boolean fewConnections,
+    boolean backsOffUnderLoad) {
   static final MeshRules CURRENT = new MeshRules(true, true, true, true);
 }

@@ -145,7 +145,7 @@ public final class ScalecubeEngine implements MeshEngine {
     goodbyes = new Goodbyes(peers, fanout, links, secrets);
     memberId = goodbyes.memberId();
     ScalecubeMetrics counters = new ScalecubeMetrics(registry);
-    probeTimeout = new ProbeTimeout(world, timing, counters.health, this::calmsDown);
+    probeTimeout = new ProbeTimeout(world, timing, counters.health, this::backsOffUnderLoad);
     bulk = new BulkLane(world.loop(), links);
     probes =
         new Probes(
@@ -153,26 +153,24 @@ public final class ScalecubeEngine implements MeshEngine {
     dialBack = new DialBack(world, links, probes, peers, context.problems());
     records = new RecordWatch(peers, memberId);
     suspicions = new SuspicionTracker(peers, records::suspects);
-    supervisor =
-        new EngineSupervisor(
-            new EngineSupervisor.Parts(
-                world,
-                config,
-                memberId,
-                links,
-                probes,
-                probeTimeout,
-                metrics,
-                counters,
-                records,
-                wire,
-                peers,
-                tasks,
-                rules,
-                fanout,
-                new Vouchers(peers, fanout, rules)),
-            this::onEvent,
-            this::onRemoved);
+    var keptAcrossRestarts =
+        new EngineSupervisor.Parts(
+            world,
+            config,
+            memberId,
+            links,
+            probes,
+            probeTimeout,
+            metrics,
+            counters,
+            records,
+            wire,
+            peers,
+            tasks,
+            rules,
+            fanout,
+            new Vouchers(peers, fanout, rules));
+    supervisor = new EngineSupervisor(keptAcrossRestarts, this::onEvent, this::onRemoved);
   }
 
   @Override
@@ -266,8 +264,8 @@ public final class ScalecubeEngine implements MeshEngine {
   }
 
   /** Few members can't overload each other, and should notice failures as soon as possible. */
-  private boolean calmsDown() {
-    return rules.calmsDown() && fanout.many();
+  private boolean backsOffUnderLoad() {
+    return rules.backsOffUnderLoad() && fanout.many();
   }
 
   private void onEvent(MembershipEvent event) {
@@ -381,7 +379,7 @@ public final class ScalecubeEngine implements MeshEngine {
       } else {
         probes.probe(
             probe.getAddress(),
-            calmsDown() ? probeTimeout.get() : timing.pingTimeout(),
+            backsOffUnderLoad() ? probeTimeout.get() : timing.pingTimeout(),
             hello -> {
               String answered = hello.map(Hello::getMemberId).orElse("");
               send(link, reply.setRefused(hello.isEmpty()).setMemberId(answered));

@@ -1,8 +1,8 @@
-package io.ringdaemon.daemon.runtime;
+package io.ringdaemon.daemon.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.daemon.runtime.StoredAddresses.Entry;
+import io.ringdaemon.daemon.peers.StoredAddresses.Entry;
 import io.ringdaemon.gossip.wire.SnappyBlock;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.store.MemoryBackend;

@@ -1,8 +1,8 @@
-package io.ringdaemon.daemon.runtime;
+package io.ringdaemon.daemon.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.daemon.runtime.Dialer.Target;
+import io.ringdaemon.daemon.peers.Dialer.Target;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

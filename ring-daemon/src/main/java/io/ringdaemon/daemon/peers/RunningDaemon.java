@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.runtime;
+package io.ringdaemon.daemon.peers;
 
 import io.ringdaemon.internal.MeshState;
 import io.ringdaemon.model.InstanceDesc;

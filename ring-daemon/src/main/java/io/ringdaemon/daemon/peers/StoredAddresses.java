@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.runtime;
+package io.ringdaemon.daemon.peers;
 
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.gossip.mesh.wire.Address;

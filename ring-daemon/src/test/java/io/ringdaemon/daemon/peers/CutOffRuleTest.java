@@ -1,8 +1,8 @@
-package io.ringdaemon.daemon.runtime;
+package io.ringdaemon.daemon.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.daemon.runtime.RunningDaemon.Fitness;
+import io.ringdaemon.daemon.peers.RunningDaemon.Fitness;
 import io.ringdaemon.internal.MeshState;
 import io.ringdaemon.node.Liveness.State;
 import io.ringdaemon.node.NodeLife;

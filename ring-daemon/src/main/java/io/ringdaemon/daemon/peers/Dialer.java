@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.runtime;
+package io.ringdaemon.daemon.peers;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.runtime;
+package io.ringdaemon.daemon.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,6 @@
-package io.ringdaemon.daemon.runtime;
+package io.ringdaemon.daemon.peers;
 
-import io.ringdaemon.daemon.runtime.RunningDaemon.Fitness;
+import io.ringdaemon.daemon.peers.RunningDaemon.Fitness;
 import io.ringdaemon.internal.MeshState;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;

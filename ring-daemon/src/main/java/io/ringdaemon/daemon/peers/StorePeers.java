@@ -1,17 +1,22 @@
-package io.ringdaemon.daemon.runtime;
+package io.ringdaemon.daemon.peers;
 
 import io.ringdaemon.collect.BoundedMap;
+import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.HostPort;
-import io.ringdaemon.daemon.runtime.RunningDaemon.Fitness;
-import io.ringdaemon.daemon.runtime.StoredAddresses.Entry;
+import io.ringdaemon.daemon.peers.RunningDaemon.Fitness;
+import io.ringdaemon.daemon.peers.StoredAddresses.Entry;
 import io.ringdaemon.election.Obstacle;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
+import io.ringdaemon.gossip.mesh.peers.PeerMesh;
+import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.internal.MeshState;
+import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.store.RemoteKvStore;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.Finding;
@@ -37,7 +42,7 @@ import java.util.stream.Collectors;
  * <p><b>Threading:</b> confined to the loop, unless a method says otherwise. <b>Bounds:</b> one
  * timer.
  */
-final class StorePeers {
+public final class StorePeers {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final Duration IDLE_TICK = Duration.ofSeconds(1);
   private static final Duration BUSY_TICK = Duration.ofMillis(200);
@@ -52,11 +57,14 @@ final class StorePeers {
   private static final Obstacle CUT_OFF =
       new Obstacle(Obstacle.Kind.CUT_OFF, "doesn't reach most other daemons by gossip");
 
+  /** What this daemon has for all its rings. */
+  public record Node(
+      World world, NodeLife self, DaemonConfig config, PeerMesh mesh, GossipKvStore gossip) {}
+
   private final World world;
-  private final NodeContext node;
+  private final Node node;
   private final String self;
-  private final Gossip gossip;
-  private final RingStore store;
+  private final KvStore store;
   private final RingMember member;
   private final Optional<Entry> own;
   private final List<StoredAddresses> addresses;
@@ -75,18 +83,18 @@ final class StorePeers {
   private volatile Optional<String> joining = Optional.of("waiting for the store");
   private volatile List<Finding> findings = List.of();
 
-  StorePeers(NodeContext node, RingStore store, RingMember member) {
+  /** {@code remotes}: the etcd or Consul behind {@code store}; both while the ring moves. */
+  public StorePeers(Node node, KvStore store, List<RemoteKvStore> remotes, RingMember member) {
     this.world = node.world();
     this.node = node;
     this.self = node.self().name();
-    this.gossip = node.gossip().orElseThrow();
     this.store = store;
     this.member = member;
     long now = world.nanoTime();
     this.own = ownEntry();
     this.addresses =
-        store.remotes().stream().map(it -> new StoredAddresses(it, store.key(), now)).toList();
-    this.daemons = new RunningDaemons(self, it -> gossip.store().liveness().of(it).state());
+        remotes.stream().map(it -> new StoredAddresses(it, member.config().key(), now)).toList();
+    this.daemons = new RunningDaemons(self, it -> node.gossip().liveness().of(it).state());
     this.dialer = new Dialer(world.chance(), now);
     this.waitingSince = now;
     this.nextExchange = now;
@@ -106,7 +114,7 @@ final class StorePeers {
    * belong to another program, and be observed by other clusters too.
    */
   private Optional<Entry> ownEntry() {
-    String address = gossip.mesh().self().address();
+    String address = node.mesh().self().address();
     if (member.lifecycler().isPresent()) {
       return Optional.of(new Entry(address, member.config().selfId()));
     }
@@ -117,7 +125,7 @@ final class StorePeers {
   }
 
   /** What this daemon waits for before it serves applications; empty for good. Any thread. */
-  Optional<String> joining() {
+  public Optional<String> joining() {
     return joining;
   }
 
@@ -126,8 +134,12 @@ final class StorePeers {
     return findings;
   }
 
-  void stop() {
+  public void stop() {
     stopped = true;
+  }
+
+  private Optional<StoreTrouble> trouble() {
+    return store.trouble(member.config().key());
   }
 
   private void tick() {
@@ -147,7 +159,7 @@ final class StorePeers {
       return false;
     }
     long now = world.nanoTime();
-    boolean read = store.trouble().filter(it -> it.lastContact().isEmpty()).isEmpty();
+    boolean read = trouble().filter(it -> it.lastContact().isEmpty()).isEmpty();
     if (read && cutOff.isEmpty()) {
       cutOff = Optional.of(new CutOffRule(self, now));
       waitingSince = now;
@@ -180,7 +192,7 @@ final class StorePeers {
   }
 
   private NodeLife latestProcess(String name) {
-    return gossip.mesh().peers().stream()
+    return node.mesh().peers().stream()
         .map(Peer::id)
         .filter(id -> id.name().equals(name))
         .max(Comparator.naturalOrder())
@@ -189,7 +201,7 @@ final class StorePeers {
 
   /** The peers that are reachable, or else those that have left. */
   private Set<String> names(boolean reachable) {
-    return gossip.mesh().peers().stream()
+    return node.mesh().peers().stream()
         .filter(it -> reachable ? it.state().reachable() : it.state() == PeerState.LEFT)
         .filter(it -> !Mesh.isOtherProgram(it.id()))
         .map(it -> it.id().name())
@@ -212,8 +224,7 @@ final class StorePeers {
 
   private void call(Dialer.Target target) {
     var unused =
-        gossip
-            .mesh()
+        node.mesh()
             .contact(target.address(), target.node())
             .thenAccept(result -> calls.put(target.address(), result.reason()));
   }
@@ -225,7 +236,7 @@ final class StorePeers {
     if (!sources.isEmpty() && now - nextExchange >= 0) { // also for news of who is dead
       nextExchange = now + EXCHANGE_PAUSE.toNanos();
       NodeLife source = sources.get(world.chance().nextInt(sources.size())).node();
-      var unused = gossip.store().exchange(source).thenRun(() -> synced = true);
+      var unused = node.gossip().exchange(source).thenRun(() -> synced = true);
     }
     List<String> observers =
         targets.stream()
@@ -237,13 +248,17 @@ final class StorePeers {
                 read,
                 isAnnounced(),
                 synced,
-                gossip.store().firstContact().toCompletableFuture().isDone(),
+                node.gossip().firstContact().toCompletableFuture().isDone(),
                 running,
                 observers,
                 Duration.ofNanos(now - waitingSince))
             .obstacle();
     if (joining.isEmpty()) {
-      LOG.log(Level.INFO, "joined the mesh ring={0} peers={1}", store.ring(), names(true).size());
+      LOG.log(
+          Level.INFO,
+          "joined the mesh ring={0} peers={1}",
+          member.ring().name(),
+          names(true).size());
     }
   }
 
@@ -274,7 +289,7 @@ final class StorePeers {
     running.forEach(it -> present.add(it.node().name()));
     boolean mayRemove =
         joining.isEmpty()
-            && store.trouble().isEmpty()
+            && trouble().isEmpty()
             && reached.stream().noneMatch(it -> it.compareTo(self) < 0 && entries.containsKey(it));
     Set<String> left = names(false);
     for (StoredAddresses stored : addresses) {
@@ -300,19 +315,19 @@ final class StorePeers {
   private boolean isDeaf() {
     Duration pings = node.config().memberlist().pingInterval().multipliedBy(MISSED_PINGS);
     Instant lately = world.now().minus(pings).minus(CONTACT_DELAY);
-    return gossip.mesh().unreachable().isPresent()
-        || gossip.mesh().peers().stream().noneMatch(it -> it.lastContact().isAfter(lately));
+    return node.mesh().unreachable().isPresent()
+        || node.mesh().peers().stream().noneMatch(it -> it.lastContact().isAfter(lately));
   }
 
   private void report(Map<String, Entry> entries, long now) {
     List<Finding> found = new ArrayList<>();
     List<StoreTrouble> keys = addresses.stream().flatMap(it -> it.trouble().stream()).toList();
-    if (keys.isEmpty() || store.trouble().isPresent()) {
+    if (keys.isEmpty() || trouble().isPresent()) {
       keysFineAt = now;
     } else if (now - keysFineAt >= WARN_AFTER.toNanos()) {
       keys.forEach(it -> found.add(unusableKeys(it)));
     }
-    if (store.trouble().isEmpty()) { // otherwise the ring reports it, and its view is old
+    if (trouble().isEmpty()) { // otherwise the ring reports it, and its view is old
       List<String> apart = daemons.outOfReach(now);
       if (!apart.isEmpty()) {
         found.add(outOfReach(apart, entries));
@@ -339,7 +354,7 @@ final class StorePeers {
         "Gossip doesn't reach %s, although the ring %s shows %s running. %s %s."
             .formatted(
                 Wording.names(nodes),
-                store.ring(),
+                member.ring().name(),
                 nodes.size() == 1 ? "it" : "them",
                 Wording.shown(first),
                 cause),
@@ -362,7 +377,7 @@ final class StorePeers {
         Finding.Level.WARNING,
         "no gossip",
         "This daemon hasn't joined the others of the ring %s: it is %s."
-            .formatted(store.ring(), why),
+            .formatted(member.ring().name(), why),
         "It refuses registrations, pools and elections until then.",
         "If they have crashed, start or forget them, or wait for heartbeat_timeout.");
   }

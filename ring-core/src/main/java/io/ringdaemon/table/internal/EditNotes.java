@@ -1,0 +1,23 @@
+package io.ringdaemon.table.internal;
+
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Keeps an operator's edits from being lost in silence, in a ring without voters. Confined to the
+ * loop.
+ */
+public interface EditNotes {
+  /**
+   * Notes the edits that are being made again, in words; empty if there are none. If the process
+   * ends before they are, the next one keeps them as undone.
+   */
+  void notePendingEdits(String text);
+
+  /** Keeps edits that a merge has undone for good, in words. The first line names them. */
+  void keepUndoneEdits(String text);
+
+  /**
+   * Completes when the latest copy is on the disk, or the disk has failed or is slow. Never fails.
+   */
+  CompletionStage<Void> sync();
+}
