@@ -251,7 +251,10 @@ final class Candidacy {
             ? Eligibility.PROBATION
             : disruption.probation();
     putOnProbation(probation, view);
-    Abstention abstention = Abstention.from(view.wall(), probation, 0);
+    // An earlier probation may last longer. Without an abstention, this node would be no last
+    // resort.
+    Abstention abstention =
+        Abstention.from(view.wall(), eligibility.probationLeft(view.nanoTime()), 0);
     if (led) {
       stepDown(
           disruption.reason(),

@@ -9,6 +9,7 @@ import io.ringdaemon.ring.Ring;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -168,6 +169,11 @@ final class Eligibility {
   /** Has no effect if the instance is already on probation for longer. */
   void putOnProbation(String id, Duration duration, long nanoTime) {
     probation.merge(id, nanoTime + duration.toNanos(), Math::max);
+  }
+
+  /** Of this node; not positive if it has none. */
+  Duration probationLeft(long nanoTime) {
+    return Duration.ofNanos(probation.getOrDefault(selfId, nanoTime) - nanoTime);
   }
 
   /** This node leads although it was on probation, because nobody else can. */
@@ -338,21 +344,24 @@ final class Eligibility {
 
   /**
    * How many others would lead before this node if {@code holder} were gone; empty if it can't
-   * lead, or if there are too many.
+   * lead, or if there are too many. Those that could only lead as the last resort come last.
    */
   OptionalInt placeBehind(String holder, ElectionView view) {
-    Predicate<Instance> eligible = eligible(view).and(instance -> !instance.id().equals(holder));
+    if (hiddenObstacle(view).isPresent()) {
+      return OptionalInt.empty();
+    }
+    Predicate<Instance> eligible = eligible(view);
     int ahead = 0;
-    if (obstacle(view).isEmpty()) {
+    for (Predicate<Instance> rank :
+        List.of(eligible, eligible.negate().and(it -> isLastResort(it.id(), view)))) {
       for (Instance candidate : electorate(view).candidates()) {
-        if (ahead == MAX_PLACE) {
-          break;
-        }
-        if (eligible.test(candidate)) {
+        if (rank.test(candidate) && !candidate.id().equals(holder)) {
           if (candidate.id().equals(selfId)) {
             return OptionalInt.of(ahead);
           }
-          ahead++;
+          if (++ahead == MAX_PLACE) {
+            return OptionalInt.empty();
+          }
         }
       }
     }

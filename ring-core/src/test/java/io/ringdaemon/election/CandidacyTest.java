@@ -694,4 +694,33 @@ class CandidacyTest {
     obey(me.onProbed(last(Directive.Probe.class).step(), false, view()));
     assertThat(leads()).isTrue();
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFollowerThatHasJustStalledStillReplacesALeaderWithoutALock(boolean onceMoreAfterAMinute) {
+    begin(Policy.LOWEST_TOKEN, 0, 0, true);
+    see("a:5 me:10 b:20");
+    hear(claim(4, "a"));
+    for (int i = 0; i < 5; i++) {
+      millis += 2_000;
+      pass(2_000);
+    }
+    if (onceMoreAfterAMinute) {
+      pass(59_000);
+      millis += 2_000;
+      pass(5_000);
+    }
+    hear(
+        LeaderRecord.EMPTY.withAbstention(
+            "b", Abstention.from(view().wall(), Duration.ofSeconds(80), 0).asLastResort()));
+    pass(1_000);
+    done.clear();
+
+    pass(1_000);
+    obey(me.onLockChecked(last(Directive.CheckLock.class).held(), true, view()));
+    obey(me.onLocked(last(Directive.AcquireLock.class).step(), view()));
+    pass(30_000);
+
+    assertThat(me.leading()).map(Claim::epoch).contains(5L);
+  }
 }
