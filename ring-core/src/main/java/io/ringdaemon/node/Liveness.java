@@ -42,6 +42,14 @@ public interface Liveness {
     return false;
   }
 
+  /**
+   * For a ring in etcd or Consul: whether gossip beside the store has seen this node fail or leave.
+   * That counts only while the store delivers no heartbeats.
+   */
+  default boolean isLostByGossip(NodeLife node) {
+    return false;
+  }
+
   /** Whether an unknown node may be alive, because no more nodes can be remembered. */
   default boolean full() {
     return false;

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *       node's clock it is younger than the timeout, or a newer one than before has arrived within
  *       the timeout. A heartbeat from the future counts from its arrival only. So a wrong clock
  *       alone makes no instance unhealthy, and keeps none healthy for ever.
+ *   <li>During a {@link StoreOutage} no heartbeat becomes too old, unless gossip has lost the
+ *       instance's node too.
  *   <li>In a ring that {@linkplain RingOptions#learnsTimeouts learns} them, the timeout for an
  *       instance of another program follows from its {@link HeartbeatPeriod}. If this node may have
  *       missed its heartbeats, the instance is only suspected ({@link Contact}).
@@ -46,6 +48,7 @@ final class HealthRule {
     private long timestamp;
     private long arrived; // when its last timestamp did
     private boolean hasArrived; // that timestamp was a sign of life
+    private boolean wasFresh; // ever, as this node has seen it
     private final HeartbeatPeriod period = new HeartbeatPeriod();
     private boolean learns; // its timeout follows from the period
     private long timeout;
@@ -74,9 +77,11 @@ final class HealthRule {
   private final boolean learnsTimeouts;
   private final Liveness liveness;
   private final Contact contact;
+  private final StoreOutage outage;
   private long newestAtFirstSight; // the latest timestamp that another program had then
 
-  HealthRule(RingOptions options, Liveness liveness, long nanos) {
+  HealthRule(RingOptions options, Liveness liveness, StoreOutage outage, long nanos) {
+    this.outage = outage;
     this.shortestTimeout = options.heartbeatTimeout().toNanos();
     this.learnsTimeouts = options.learnsTimeouts();
     this.liveness = liveness;
@@ -202,6 +207,8 @@ final class HealthRule {
     Health.Reason doubt = node.state() == Liveness.State.SUSPECT ? Health.Reason.SUSPECTED : null;
     if (!(met && liveness.replacesHeartbeats())) {
       boolean fresh = fresh(entry, note, now, nanos);
+      note.wasFresh |= fresh;
+      fresh = fresh || isExcused(entry, note, nanos);
       boolean wasDown = note.health.reason().equals(Optional.of(Health.Reason.HEARTBEAT));
       if (!fresh && (!note.learns || wasDown || hasStopped(entry, note))) {
         return Health.Reason.HEARTBEAT;
@@ -210,6 +217,12 @@ final class HealthRule {
       doubt = fresh ? doubt : Health.Reason.UNHEARD;
     }
     return entry.origin().failingCheck().isEmpty() ? doubt : Health.Reason.CHECK;
+  }
+
+  private boolean isExcused(InstanceDesc entry, Note note, long nanos) {
+    return note.wasFresh
+        && outage.excuses(note.health, nanos)
+        && !liveness.isLostByGossip(entry.origin().node());
   }
 
   private boolean inGrace(InstanceDesc entry, Note note, Instant now, long nanos) {

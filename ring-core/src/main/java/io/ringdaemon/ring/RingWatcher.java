@@ -3,6 +3,7 @@ package io.ringdaemon.ring;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.SharedList;
+import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.model.SortedTokens;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,8 @@ public final class RingWatcher {
   private final boolean followsKeyHash;
   private final Liveness liveness;
   private final HealthRule rule;
+  private final StoreOutage outage;
+  private final Supplier<Optional<StoreTrouble>> trouble;
   private final List<Consumer<Ring>> listeners = new ArrayList<>();
   private final KvStore.Watch watch;
   private Loop.Timer check;
@@ -93,7 +97,9 @@ public final class RingWatcher {
     this.options = options;
     this.followsKeyHash = followsKeyHash;
     this.liveness = liveness;
-    this.rule = new HealthRule(options, liveness, world.nanoTime());
+    this.outage = new StoreOutage(options.heartbeatTimeout().toNanos(), world.nanoTime());
+    this.trouble = () -> store.trouble(key.name());
+    this.rule = new HealthRule(options, liveness, outage, world.nanoTime());
     this.ring = Ring.of(options, RingDesc.EMPTY.version(), world.now(), List.of());
     this.seenClock = clock();
     this.check = nextCheck();
@@ -124,13 +130,14 @@ public final class RingWatcher {
     updateContact();
     long clock = clock();
     boolean clockSet = Math.abs(clock - seenClock) > 1; // seconds are rounded
-    if (expiring || clockSet) {
+    boolean judgesAll = outage.update(trouble.get(), world.nanoTime()) || clockSet;
+    if (expiring || judgesAll) {
       seenClock = clockSet ? clock : seenClock;
       expiring = false;
       often = true; // the next check is planned below
       refresh(
           IntStream.range(0, notes.length)
-              .filter(i -> clockSet || HealthRule.expires(notes[i]))
+              .filter(i -> judgesAll || HealthRule.expires(notes[i]))
               .toArray());
     }
     check = nextCheck();
@@ -235,6 +242,7 @@ public final class RingWatcher {
   private void onValue(RingDesc value) {
     assert world.loop().inside() : "outside the loop";
     updateContact();
+    outage.onRingChanged(world.nanoTime());
     RingDesc before = desc;
     desc = value;
     Optional<int[]> replaced = value.replacedSince(before);

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>A batch is <i>stored</i> when a majority of voters have it on disk, or etcd or Consul has
- * confirmed it. With neither, one other reachable node is enough, and a lone leader needs none.
+ * confirmed it. With neither, it is when one other node has it in memory, or no other node answers.
+ * A {@link StoreTable} has no leader and no batches: it answers after the store has.
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> the owner limits the table; {@code
  * CommandProtocol} limits how many rules wait.

@@ -120,7 +120,7 @@ final class CopyExchange<V extends EntryMap<?, V>> {
     fetch = null;
   }
 
-  /** For a node that has found the store behind its copy. */
+  /** For a node that has found the store behind its copy, or damaged. */
   void offerToLeader() {
     context
         .leadership()

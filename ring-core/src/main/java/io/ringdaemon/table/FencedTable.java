@@ -21,6 +21,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  *       │                                                    └▶ fetch, wait, write back ───┘ │
  *       └──── the lead ends, a request fails, or the store or a peer has another head ◀──────┘
  * </pre>
+ *
+ * <p>While it serves, a {@link TableAudit} repairs entries that somebody else has changed. A new
+ * leader that finds such entries takes a peer's copy, or else goes on with what is left.
  *
  * <p><b>Guarantees:</b> each transaction checks the ring's lock, so a leader reads all that its
  * predecessors were confirmed. A transaction whose outcome is unknown ends the term. After a
@@ -79,13 +86,16 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   private boolean stopped;
 
   /**
-   * When this node, as the leader, first found the store behind its copy. No lease is confirmed
-   * while the store stays so. Therefore a later term on this node doesn't begin to wait anew.
+   * When this node, as the leader, first found the store behind its copy, or damaged. No lease is
+   * confirmed while the store stays so. Therefore a later term on this node doesn't begin to wait
+   * anew.
    */
   private record Restore(Position stored, TableHead copy, long since) {}
 
   private final class Term {
     private final long epoch;
+    private final TableAudit<V> audit =
+        new TableAudit<>(keys, batches, FencedTable.this::reportDamage, world.nanoTime());
 
     private Optional<String> restoring = Optional.empty(); // why it waits to write a copy back
     private @Nullable Progress progress; // once it serves
@@ -123,6 +133,7 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
 
     @Override
     public void store(Batches.Batch<V> batch) {
+      Objects.requireNonNull(term).audit.onWrite(batch);
       write(Objects.requireNonNull(progress()), batch);
     }
   }
@@ -156,8 +167,15 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
     world.loop().execute(this::tick);
   }
 
-  /** A peer has found the store behind its copy. */
+  private void reportDamage(String what) {
+    backend.reportDamage("the table " + kind + ": " + what);
+  }
+
+  /** A peer has found the store behind its copy, or damaged. */
   private void onOffer(TableHead head) {
+    if (term != null) {
+      term.audit.checkSoon(world.nanoTime());
+    }
     if (copy.head().isBehind(head)) {
       if (term != null && (term.progress != null || term.restoring.isPresent())) {
         endTerm("another daemon has a later copy than the store");
@@ -211,13 +229,9 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
     }
   }
 
-  /** The peers are asked first. A head that is later than the next read then proves a restore. */
   private void begin(Term begun) {
     term = begun;
-    exchange
-        .search()
-        .thenCompose(offers -> readLatest(begun, offers))
-        .thenCompose(stored -> start(begun, stored))
+    takeOver(begun)
         .whenComplete(
             (progress, failed) -> {
               checkLead();
@@ -229,13 +243,42 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
             });
   }
 
-  /** Makes the copy the latest of the store's and the offered ones. */
-  private CompletionStage<Position> readLatest(Term begun, List<Offer> offers) {
+  /** The peers are asked first. A head that is later than the next read then proves a restore. */
+  private CompletionStage<Progress> takeOver(Term begun) {
+    return exchange
+        .search()
+        .thenCompose(
+            offers ->
+                readLatest(begun, offers, this::isAhead)
+                    .exceptionallyCompose(
+                        ifDamaged(begun, () -> readLatest(begun, offers, this::isCloser))))
+        .thenCompose(stored -> start(begun, stored))
+        .exceptionallyCompose(
+            ifDamaged(
+                begun, () -> keys.readRemains().thenCompose(remains -> salvage(begun, remains))));
+  }
+
+  private <T> Function<Throwable, CompletionStage<T>> ifDamaged(
+      Term begun, Supplier<CompletionStage<T>> remedy) {
+    return failure -> {
+      if (term != begun || !Failures.hasCause(failure, TableKeys.DamagedException.class)) {
+        return CompletableFuture.failedFuture(failure);
+      }
+      begun.audit.checkSoon(world.nanoTime());
+      return remedy.get();
+    };
+  }
+
+  /**
+   * Takes the latest offered copy that {@code helps} with the store's head, and reads the store.
+   */
+  private CompletionStage<Position> readLatest(
+      Term begun, List<Offer> offers, BiPredicate<TableHead, TableHead> helps) {
     return keys.readHead()
         .thenCompose(
             stored ->
                 offers.stream()
-                    .filter(offer -> term == begun && isBetter(offer.head(), stored.head()))
+                    .filter(offer -> term == begun && helps.test(offer.head(), stored.head()))
                     .max(Comparator.comparing(Offer::head, TableHead.ORDER))
                     .map(offer -> exchange.fetch(offer).thenAccept(copy::replace))
                     .orElseGet(() -> CompletableFuture.completedFuture(null)))
@@ -243,42 +286,94 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   }
 
   /** Whether an offer is ahead of the store, and further ahead than this node's copy. */
-  private boolean isBetter(TableHead offer, TableHead stored) {
+  private boolean isAhead(TableHead offer, TableHead stored) {
     return stored.isBehind(offer)
         && (!stored.isBehind(copy.head()) || TableHead.ORDER.compare(copy.head(), offer) < 0);
   }
 
+  /**
+   * Whether fewer entries must be read from the store with this offer than with this node's copy.
+   */
+  private boolean isCloser(TableHead offer, TableHead stored) {
+    return !offer.isEmpty()
+        && stored.includes(offer)
+        && (copy.head().isBehind(offer) || !stored.includes(copy.head()));
+  }
+
   private CompletionStage<Progress> start(Term begun, Position stored) {
-    // The random part tells apart two terms that follow the same restored one.
-    long termId =
-        Math.max(world.now().toEpochMilli(), copy.head().term()) + world.chance().nextInt(1, 1_000);
+    long termId = nextTermId();
     if (term != begun || !stored.head().isBehind(copy.head())) {
       return CompletableFuture.completedFuture(new Progress(termId, stored));
     }
     // Even the latest copy may lack grants that only an unreachable daemon has. They end meanwhile.
     TableKeys.Snapshot<V> latest = copy.snapshot();
-    Duration wait = owner.longestLease(latest.table()).plus(TableBackend.LOCK_TIME);
+    backend.reportRestore(kind);
+    Duration wait = awaitLeases(begun, stored, latest.table(), "the store has been restored");
+    return after(wait, begun, () -> writeBack(termId, stored, latest, copy::advance));
+  }
+
+  /**
+   * No running daemon has the damaged entries, so their grants are unknown. Once those have ended,
+   * the peers are asked again. Then the remains become a new table, so that each daemon keeps its
+   * copy of the old one for the operator.
+   */
+  private CompletionStage<Progress> salvage(Term begun, TableKeys.Read<V> remains) {
+    if (term != begun) {
+      return new CompletableFuture<>();
+    }
+    V known = remains.entries().merge(copy.snapshot().table()).value();
+    Duration wait =
+        awaitLeases(
+            begun, remains.position(), known, "entries in the store have been changed or deleted");
+    if (!wait.isZero()) {
+      return after(wait, begun, () -> takeOver(begun));
+    }
+    reportDamage("no running daemon had a copy, so what was changed or deleted is lost");
+    return writeBack(
+        nextTermId(),
+        remains.position(),
+        new TableKeys.Snapshot<>(TableHead.NONE, remains.entries()),
+        copy::replace);
+  }
+
+  /** The random part tells apart two terms that follow the same restored one. */
+  private long nextTermId() {
+    return Math.max(world.now().toEpochMilli(), copy.head().term())
+        + world.chance().nextInt(1, 1_000);
+  }
+
+  /** Refuses rules, and returns the time until all leases have ended. */
+  private Duration awaitLeases(Term begun, Position stored, V table, String cause) {
+    Duration wait = owner.longestLease(table).plus(TableBackend.LOCK_TIME);
     begun.restoring =
         Optional.of(
-            "the store has been restored, and the leader lets all leases end before it writes its copy back, which takes %d s"
-                .formatted(wait.toSeconds()));
-    backend.reportRestore(kind);
-    if (restore == null || !restore.stored.equals(stored) || !restore.copy.equals(latest.head())) {
-      restore = new Restore(stored, latest.head(), world.nanoTime());
+            "%s, and the leader lets all leases end before it writes the table back, which takes %d s"
+                .formatted(cause, wait.toSeconds()));
+    if (restore == null || !restore.stored.equals(stored) || !restore.copy.equals(copy.head())) {
+      restore = new Restore(stored, copy.head(), world.nanoTime());
     }
-    long left = Math.max(0, restore.since + wait.toNanos() - world.nanoTime());
+    return Duration.ofNanos(Math.max(0, restore.since + wait.toNanos() - world.nanoTime()));
+  }
+
+  /** Never completes if the term ends first. */
+  private CompletionStage<Progress> after(
+      Duration wait, Term begun, Supplier<CompletionStage<Progress>> next) {
     CompletableFuture<Void> waited = new CompletableFuture<>();
-    world.loop().after(Duration.ofNanos(left), () -> waited.complete(null));
-    return waited.thenCompose(
-        over ->
-            term == begun
-                ? keys.writeBack(termId, stored, latest)
-                    .thenApply(
-                        written -> {
-                          copy.advance(new TableKeys.Snapshot<>(written.head(), latest.table()));
-                          return new Progress(termId, written);
-                        })
-                : new CompletableFuture<>());
+    world.loop().after(wait, () -> waited.complete(null));
+    return waited.thenCompose(over -> term == begun ? next.get() : new CompletableFuture<>());
+  }
+
+  private CompletionStage<Progress> writeBack(
+      long termId,
+      Position stored,
+      TableKeys.Snapshot<V> latest,
+      Consumer<TableKeys.Snapshot<V>> onStored) {
+    return keys.writeBack(termId, stored, latest)
+        .thenApply(
+            written -> {
+              onStored.accept(new TableKeys.Snapshot<>(written.head(), latest.table()));
+              return new Progress(termId, written);
+            });
   }
 
   private void serve(Term begun, Progress progress) {
@@ -309,6 +404,7 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
 
   private void endTerm(String why) {
     if (term != null) {
+      term.audit.stop();
       term = null;
       exchange.cancel();
       batches.end(why);
@@ -331,8 +427,11 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
     }
     batches.tick(isStarting());
     Progress progress = progress();
-    if (progress != null) {
+    if (term != null && progress != null) {
       purge(progress, now);
+      if (progress.position.head().term() == progress.termId) {
+        term.audit.tick(new TableKeys.Snapshot<>(progress.position.head(), progress.stored), now);
+      }
     }
     if (storeIsBehind || batches.hasFailedLately() || watched != null || isStarting()) {
       tickSoon();
@@ -379,6 +478,9 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
               refreshing = false;
               if (failed != null) {
                 watched = watched == null ? shown : watched;
+                if (Failures.hasCause(failed, TableKeys.DamagedException.class)) {
+                  exchange.offerToLeader();
+                }
                 onFailure("this daemon can't read the table: ", failed);
                 return;
               }

@@ -4,12 +4,10 @@ import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.MalformedValueException;
-import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.table.internal.TableBackend.Transaction;
 import io.ringdaemon.table.internal.TableBackend.Value;
 import io.ringdaemon.table.internal.TableHead;
-import io.ringdaemon.text.Printable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -17,10 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Reads and writes a table in etcd or Consul. Each entry has a key of its own, and one more key has
@@ -48,17 +46,31 @@ final class TableKeys<V extends EntryMap<?, V>> {
   /** The head in the store, with the revision that the next transaction must name. */
   record Position(TableHead head, long revision) {}
 
-  private record Read<V>(Position position, V entries) {}
+  /** The entries in the store aren't those that its head describes. */
+  static final class DamagedException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private DamagedException(String prefix) {
+      super(
+          "the keys below "
+              + prefix
+              + " aren't those that a leader has written. The leader repairs them");
+    }
+  }
+
+  record Read<V>(Position position, V entries) {}
 
   private final TableBackend backend;
   private final Codec<V> codec;
   private final String headKey;
+  private final String tablePrefix;
   private final String prefix;
 
   TableKeys(TableBackend backend, Key<V> key) {
     this.backend = backend;
     this.codec = key.codec();
     this.headKey = TableHead.key(key.name()).name();
+    this.tablePrefix = key.name() + "/";
     this.prefix = TableHead.entryPrefix(key.name());
   }
 
@@ -68,9 +80,17 @@ final class TableKeys<V extends EntryMap<?, V>> {
 
   private Position position(Map<String, Value> values) {
     Value value = values.get(headKey);
-    return value == null
-        ? new Position(TableHead.NONE, 0)
-        : new Position(decode(headKey, value, TableHead.CODEC), value.revision());
+    try {
+      return value == null
+          ? new Position(TableHead.NONE, 0)
+          : new Position(TableHead.CODEC.decode(value.bytes()), value.revision());
+    } catch (MalformedValueException malformed) {
+      throw new MalformedValueException(
+          "the value of "
+              + headKey
+              + " can't be read. Delete that key: the daemons write their copy back",
+          malformed);
+    }
   }
 
   /**
@@ -100,8 +120,68 @@ final class TableKeys<V extends EntryMap<?, V>> {
               if (changed.isPresent()) {
                 return read(new Snapshot<>(TableHead.NONE, codec.empty()), position);
               }
-              throw damaged("the keys below " + prefix + " aren't those that a leader has written");
+              throw new DamagedException(prefix);
             });
+  }
+
+  /** Reads the entries that can be decoded, whether the head describes them or not. */
+  CompletionStage<Read<V>> readRemains() {
+    return readHead()
+        .thenCompose(
+            position ->
+                storedIds()
+                    .thenCompose(ids -> readEntries(ids, new Read<>(position, codec.empty()))));
+  }
+
+  /** See {@link TableBackend#stamp}. */
+  CompletionStage<Long> stamp() {
+    return backend.stamp(tablePrefix);
+  }
+
+  /**
+   * The IDs of the entries that the store doesn't have as in {@code expected}, which it had earlier
+   * in the current term. Fails if it has gone back since, or another term has begun.
+   */
+  CompletionStage<List<String>> differing(Snapshot<V> expected) {
+    return allIds(expected.table).thenCompose(ids -> compare(ids, expected, new ArrayList<>()));
+  }
+
+  private CompletionStage<List<String>> compare(
+      List<String> ids, Snapshot<V> expected, List<String> found) {
+    List<String> batch = firstIds(ids, expected.table);
+    return readWithHead(batch)
+        .thenCompose(
+            values -> {
+              TableHead head = position(values).head;
+              if (head.term() != expected.head.term() || !head.includes(expected.head)) {
+                throw new IllegalStateException("the store has another table now");
+              }
+              batch.stream()
+                  .filter(
+                      id ->
+                          !entry(id, values)
+                              .map(stored -> hash(stored, id))
+                              .equals(Optional.of(hash(expected.table, id))))
+                  .forEach(found::add);
+              return batch.size() == ids.size()
+                  ? CompletableFuture.completedFuture(found)
+                  : compare(ids.subList(batch.size(), ids.size()), expected, found);
+            });
+  }
+
+  private long hash(V table, String id) {
+    return table.entry(id).map(EntryMap.Entry::hash).orElse(0L);
+  }
+
+  /** Those in the store, and those of {@code table}. */
+  private CompletionStage<List<String>> allIds(V table) {
+    return storedIds()
+        .thenApply(
+            stored ->
+                Stream.concat(stored.stream(), table.content().stream())
+                    .sorted()
+                    .distinct()
+                    .toList());
   }
 
   private CompletionStage<List<String>> storedIds() {
@@ -110,13 +190,15 @@ final class TableKeys<V extends EntryMap<?, V>> {
         .thenApply(keys -> keys.stream().map(key -> key.substring(prefix.length())).toList());
   }
 
-  /** Each request also reads the head, which shows whether the store has gone back meanwhile. */
+  /** The head shows whether the store has gone back meanwhile. */
+  private CompletionStage<Map<String, Value>> readWithHead(List<String> ids) {
+    return backend.read(
+        Stream.concat(Stream.of(headKey), ids.stream().map(id -> prefix + id)).toList());
+  }
+
   private CompletionStage<Read<V>> readEntries(List<String> ids, Read<V> before) {
     List<String> batch = ids.subList(0, Math.min(MAX_READS, ids.size()));
-    List<String> keys = new ArrayList<>(List.of(headKey));
-    batch.forEach(id -> keys.add(prefix + id));
-    return backend
-        .read(keys)
+    return readWithHead(batch)
         .thenCompose(
             values -> {
               Position position = position(values);
@@ -125,7 +207,10 @@ final class TableKeys<V extends EntryMap<?, V>> {
               }
               V entries = before.entries.merge(entries(batch, values)).value();
               if (entries.memory() > MAX_MEMORY) {
-                throw damaged("the keys below " + prefix + " have far more than any table");
+                throw new MalformedValueException(
+                    "the keys below "
+                        + prefix
+                        + " have far more than any table. Delete what another program has put there");
               }
               Read<V> read = new Read<>(position, entries);
               return batch.size() == ids.size()
@@ -137,26 +222,20 @@ final class TableKeys<V extends EntryMap<?, V>> {
   private V entries(List<String> ids, Map<String, Value> values) {
     V entries = codec.empty();
     for (String id : ids) {
-      Value value = values.get(prefix + id);
-      if (value != null) {
-        entries = entries.merge(decode(prefix + id, value, codec).only(List.of(id))).value();
-      }
+      entries = entries.merge(entry(id, values).orElse(codec.empty())).value();
     }
     return entries;
   }
 
-  private <T extends Mergeable<T>> T decode(String key, Value value, Codec<T> as) {
+  /** A table with the entry that its key has, if any; empty if the value can't be decoded. */
+  private Optional<V> entry(String id, Map<String, Value> values) {
+    Value value = values.get(prefix + id);
     try {
-      return as.decode(value.bytes());
+      return Optional.of(
+          value == null ? codec.empty() : codec.decode(value.bytes()).only(List.of(id)));
     } catch (MalformedValueException malformed) {
-      throw damaged("the value of " + Printable.text(key, 300, '?') + " can't be read");
+      return Optional.empty();
     }
-  }
-
-  private MalformedValueException damaged(String what) {
-    return new MalformedValueException(
-        "%s. Delete what another program has put there, and then the key %s: the daemons write their copy back"
-            .formatted(what, headKey));
   }
 
   /** {@code table}, but with these entries as {@code source} has them, or lacks them. */
@@ -201,13 +280,8 @@ final class TableKeys<V extends EntryMap<?, V>> {
    * store is still behind that copy.
    */
   CompletionStage<Position> writeBack(long term, Position position, Snapshot<V> copy) {
-    return storedIds()
-        .thenCompose(
-            stored -> {
-              Set<String> ids = new TreeSet<>(stored);
-              ids.addAll(copy.table.content());
-              return overwrite(position, List.copyOf(ids), copy.table);
-            })
+    return allIds(copy.table)
+        .thenCompose(ids -> overwrite(position, ids, copy.table))
         .thenCompose(
             done ->
                 commit(
@@ -226,19 +300,26 @@ final class TableKeys<V extends EntryMap<?, V>> {
         .thenCompose(done -> overwrite(position, ids.subList(changes.size(), ids.size()), table));
   }
 
-  /** The changes for as many of the first IDs as fit into one transaction. */
   private Map<String, Optional<byte[]>> firstChanges(List<String> ids, V table) {
     Map<String, Optional<byte[]>> changes = new LinkedHashMap<>();
-    int bytes = 0;
-    for (String id : ids) {
-      Optional<? extends EntryMap.Entry<?>> entry = table.entry(id);
-      bytes += entry.map(EntryMap.Entry::size).orElse(0);
-      if (changes.size() == MAX_WRITES || (bytes > MAX_WRITE_BYTES && !changes.isEmpty())) {
-        break;
-      }
-      changes.put(prefix + id, entry.map(any -> codec.encode(table.only(List.of(id)))));
+    for (String id : firstIds(ids, table)) {
+      changes.put(prefix + id, table.entry(id).map(any -> codec.encode(table.only(List.of(id)))));
     }
     return changes;
+  }
+
+  /** As many as fit into one transaction. */
+  private List<String> firstIds(List<String> ids, V table) {
+    int bytes = 0;
+    int count = 0;
+    for (String id : ids) {
+      bytes += table.entry(id).map(EntryMap.Entry::size).orElse(0);
+      if (count == MAX_WRITES || (bytes > MAX_WRITE_BYTES && count > 0)) {
+        break;
+      }
+      count++;
+    }
+    return ids.subList(0, count);
   }
 
   private CompletionStage<Position> commit(

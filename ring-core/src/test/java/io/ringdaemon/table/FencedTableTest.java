@@ -31,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes on a {@link SimStore}. The test decides who leads. */
@@ -451,18 +452,129 @@ class FencedTableTest extends SharedTableContract {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aKeyThatAnotherProgramHasChangedIsNamedAndTheRemedyWorks(boolean deleted) {
+  @EnumSource
+  void theLeaderUndoesAChangeByHandWhileItServes(Damage damage) {
+    Writer writer = writer(0);
+    done(writer.apply(add(2)));
+    runFor(45);
+    damage(damage);
+    for (int i = 0; i < 100; i++) {
+      done(writer.apply(add(1)));
+      runFor(0.2);
+    }
+
+    assertThat(store.damages)
+        .containsExactly("the table test: the leader writes back " + damage.id);
+    assertThat(store.snapshot()).hasSize(103);
+    assertThat(store.restores).isEmpty();
+    assertAllHave(102);
+  }
+
+  enum Damage {
+    DELETED("entry-1"),
+    GARBLED("entry-1"),
+    EDITED("entry-1"),
+    ADDED("other");
+
+    private final String id;
+
+    Damage(String id) {
+      this.id = id;
+    }
+  }
+
+  private void damage(Damage damage) {
+    byte[] value =
+        damage == Damage.GARBLED
+            ? new byte[] {1, 2, 3}
+            : KEY.codec()
+                .encode(
+                    RingDesc.of(
+                        List.of(
+                            InstanceDesc.tombstone(damage.id, time.now().getEpochSecond() - 99))));
+    store.put(
+        "table/entries/" + damage.id, Optional.of(value).filter(any -> damage != Damage.DELETED));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aNewLeaderWithoutACopyRepairsFromThatOfAPeerAtOnce(Damage damage) {
     done(writer(0).apply(add(2)));
     runFor(1);
-    store.put("table/entries/entry-1", Optional.of(new byte[] {1, 2, 3}).filter(any -> !deleted));
+    nodes.get(0).loop.kill();
+    damage(damage);
+    restart(2, new Disk());
+
+    var answer = writer(2).apply(READ);
+    runFor(1);
+
+    assertThat(answer).isCompletedWithValueMatching(it -> it.effect().equals(Optional.of(2)));
+    assertThat(store.damages).hasSize(1);
+    assertAllHave(2);
+    assertThat(nodes).flatMap(node -> node.disk.replaced).isEmpty();
+  }
+
+  @Test
+  void aNewFollowerHasTheLeaderRepairAtOnce() {
+    done(writer(0).apply(add(2)));
+    damage(Damage.DELETED);
+    restart(2, new Disk());
+
+    assertAllHave(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void withoutACopyTheOtherEntriesGoOnWhenAllLeasesHaveEnded(boolean copyReturnsInTime) {
+    done(writer(0).apply(add(2)));
+    runFor(1);
+    nodes.get(0).loop.kill();
+    damage(Damage.DELETED);
+    restart(1, new Disk());
     restart(2, new Disk());
     Writer writer = writer(2);
-    runFor(20);
-    assertThat(refusal(writer)).contains("table/entries/", "key table/head");
-    store.put("table/head", Optional.empty());
-    runFor(RESTORE + 6);
+    runFor(RESTORE - 2);
+    assertThat(refusal(writer)).contains("changed or deleted", "15 s");
+
+    runFor(copyReturnsInTime ? 0 : 2);
+    restart(0, nodes.get(0).disk);
+    runFor(8);
+
+    assertThat(done(writer.apply(READ))).isEqualTo(copyReturnsInTime ? 2 : 1);
+    assertAllHave(copyReturnsInTime ? 2 : 1);
+    assertThat(store.damages)
+        .singleElement()
+        .asString()
+        .contains(copyReturnsInTime ? "entry-1" : "is lost");
+    assertThat(nodes.get(0).disk.replaced).hasSize(copyReturnsInTime ? 0 : 1);
+  }
+
+  @Test
+  void noValuesAreReadAtRestAndASuccessorsChangesAreNoDamage() {
+    done(writer(0).apply(fill()));
+    runFor(25);
+    store.bytesRead = 0;
+    runFor(100);
+    assertThat(store.bytesRead).isZero();
+
+    nodes.get(0).thinksItLeads = true;
+    done(writer(1).apply(add(1)));
+    runFor(60);
+    assertThat(store.damages).isEmpty();
+  }
+
+  @Test
+  void anUnreadableHeadIsReportedAndLeftAlone() {
+    Writer writer = writer(0);
+    done(writer.apply(add(2)));
+    runFor(1);
+    store.put("table/head", Optional.of(new byte[] {0}));
+    runFor(21);
+    assertThat(store.damages).singleElement().asString().contains("table/head", "Delete that key");
     assertThat(done(writer.apply(READ))).isEqualTo(2);
+
+    store.put("table/head", Optional.empty());
+    runFor(RESTORE);
     assertAllHave(2);
   }
 

@@ -1,8 +1,10 @@
 package io.ringdaemon.table;
 
 import io.ringdaemon.election.LeaderLock;
+import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.table.internal.TableBackend.Value;
 import io.ringdaemon.table.internal.TableHead;
@@ -40,6 +42,8 @@ public final class SimStore {
 
   /** The tables for which a leader has reported a restore. */
   public final List<String> restores = new ArrayList<>();
+
+  public final List<String> damages = new ArrayList<>();
 
   /** How long a node's requests take to the store, and its answers back. */
   public Function<String, Duration> delay = node -> Duration.ofMillis(2);
@@ -214,20 +218,44 @@ public final class SimStore {
 
       @Override
       public void run() {
-        if (!due && !head(table).equals(reported)) {
+        if (!due && !shown().equals(reported)) {
           due = true;
           loop.after(isConnected() ? delay.apply(name) : POLL, this::report);
+        }
+      }
+
+      /** A real watch skips what it can't decode. */
+      private TableHead shown() {
+        try {
+          return head(table);
+        } catch (MalformedValueException skipped) {
+          return reported;
         }
       }
 
       private void report() {
         due = false;
         if (isConnected()) {
-          reported = head(table);
+          reported = shown();
           watcher.accept(reported);
         }
         run();
       }
+    }
+
+    @Override
+    public CompletionStage<Long> stamp(String prefix) {
+      return request(
+          () ->
+              values.entrySet().stream()
+                  .filter(it -> it.getKey().startsWith(prefix))
+                  .mapToLong(it -> Hashes.mixed(it.getValue().revision()))
+                  .sum());
+    }
+
+    @Override
+    public void reportDamage(String what) {
+      damages.add(what);
     }
 
     @Override

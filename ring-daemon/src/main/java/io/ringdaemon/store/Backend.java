@@ -41,6 +41,12 @@ public interface Backend extends AutoCloseable {
   /** Names of the keys that begin with {@code prefix}, sorted. */
   CompletionStage<List<String>> list(String prefix);
 
+  /**
+   * A number that changes whenever a key that begins with {@code prefix} is written or deleted. No
+   * values are read.
+   */
+  CompletionStage<Long> stamp(String prefix);
+
   /** Reports every state of the key later than {@code asOf}, until cancelled or failed. */
   Following follow(String key, long asOf, Follower<Stored> follower);
 

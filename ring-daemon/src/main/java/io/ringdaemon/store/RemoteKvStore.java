@@ -61,7 +61,7 @@ public final class RemoteKvStore implements KvStore, ValueStore {
   private final CompletableFuture<Void> firstContact = new CompletableFuture<>();
   private final Map<String, Slot<?>> slots = new ConcurrentHashMap<>();
   private final List<RemoteMap<?>> maps = new ArrayList<>();
-  private final Map<String, RestoreNote> notes = new HashMap<>();
+  private final Map<String, StoreNote> notes = new HashMap<>();
   private final Map<String, Observer> observers = new HashMap<>();
 
   private volatile Optional<KvStore> clock = Optional.empty();
@@ -148,8 +148,9 @@ public final class RemoteKvStore implements KvStore, ValueStore {
   }
 
   /** The keys of the tables that only the holder of {@code lock} changes. */
-  public TableBackend tables(StoreLock lock, Consumer<String> onRestore) {
-    return new RemoteTables(this, link.requests(), lock, onRestore);
+  public TableBackend tables(
+      StoreLock lock, Consumer<String> onRestore, Consumer<String> onDamage) {
+    return new RemoteTables(this, link.requests(), lock, onRestore, onDamage);
   }
 
   /** The backend's type and address. Any thread. */
@@ -158,9 +159,19 @@ public final class RemoteKvStore implements KvStore, ValueStore {
   }
 
   /** Follows the note about restores of the ring at {@code ringKey}. On the loop. */
-  public RestoreNote restoreNote(String ringKey) {
+  public StoreNote restoreNote(String ringKey) {
+    return note(ringKey + "/restored", "the store was restored or emptied: note={0} went_back={1}");
+  }
+
+  /** The same for keys of its {@link #tables} that somebody else has changed. */
+  public StoreNote damageNote(String ringKey) {
+    return note(
+        ringKey + "/repaired", "somebody has changed keys in the store: note={0} found={1}");
+  }
+
+  private StoreNote note(String key, String logFormat) {
     assert world.loop().inside() : "outside the loop";
-    return notes.computeIfAbsent(ringKey, key -> new RestoreNote(link, key));
+    return notes.computeIfAbsent(key, same -> new StoreNote(link, key, logFormat));
   }
 
   /**
@@ -196,7 +207,7 @@ public final class RemoteKvStore implements KvStore, ValueStore {
   /** Stops following all keys. The caller closes the backend. On the loop. */
   public void stop() {
     maps.forEach(RemoteMap::stop);
-    notes.values().forEach(RestoreNote::stop);
+    notes.values().forEach(StoreNote::stop);
     slots.values().forEach(Slot::stop);
   }
 

@@ -15,7 +15,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** The keys of one ring's fenced tables. Their values are compressed like all others. */
-record RemoteTables(KvStore store, Requests requests, StoreLock lock, Consumer<String> onRestore)
+record RemoteTables(
+    KvStore store,
+    Requests requests,
+    StoreLock lock,
+    Consumer<String> onRestore,
+    Consumer<String> onDamage)
     implements TableBackend {
   @Override
   public CompletionStage<Map<String, Value>> read(List<String> keys) {
@@ -24,26 +29,28 @@ record RemoteTables(KvStore store, Requests requests, StoreLock lock, Consumer<S
         .thenApply(
             found -> {
               Map<String, Value> values = new HashMap<>();
-              found.forEach((key, stored) -> values.put(key, value(key, stored)));
+              found.forEach((key, stored) -> values.put(key, value(stored)));
               return values;
             });
   }
 
-  private static Value value(String key, Stored stored) {
+  private static Value value(Stored stored) {
     try {
       return new Value(StoredForm.decompress(stored.bytes().orElseThrow()), stored.revision());
     } catch (MalformedValueException malformed) {
-      throw new StoreException(
-          StoreException.Reason.NOT_OURS,
-          "the value of %s can't be read. Delete that key, and then the table's head: the daemons write their copy back"
-              .formatted(StoreException.firstLine(key)),
-          malformed);
+      // The table decides what to do about a value that it can't decode. No protobuf begins with 0.
+      return new Value(new byte[] {0}, stored.revision());
     }
   }
 
   @Override
   public CompletionStage<List<String>> list(String prefix) {
     return requests.list(prefix);
+  }
+
+  @Override
+  public CompletionStage<Long> stamp(String prefix) {
+    return requests.stamp(prefix);
   }
 
   @Override
@@ -64,5 +71,10 @@ record RemoteTables(KvStore store, Requests requests, StoreLock lock, Consumer<S
   @Override
   public void reportRestore(String table) {
     onRestore.accept(table);
+  }
+
+  @Override
+  public void reportDamage(String what) {
+    onDamage.accept(what);
   }
 }

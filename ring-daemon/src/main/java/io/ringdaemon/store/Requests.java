@@ -73,6 +73,10 @@ final class Requests {
     return send(list, () -> backend.list(prefix));
   }
 
+  CompletionStage<Long> stamp(String prefix) {
+    return send(list, () -> backend.stamp(prefix));
+  }
+
   private <T> CompletionStage<T> send(Kind kind, Supplier<CompletionStage<T>> request) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     long startedAt = world.nanoTime();

@@ -1,5 +1,6 @@
 package io.ringdaemon.store;
 
+import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -172,6 +173,16 @@ public final class MemoryBackend implements Backend {
   @Override
   public CompletionStage<List<String>> list(String prefix) {
     return answer(() -> values.keySet().stream().filter(key -> key.startsWith(prefix)).toList());
+  }
+
+  @Override
+  public CompletionStage<Long> stamp(String prefix) {
+    return answer(
+        () ->
+            values.entrySet().stream()
+                .filter(it -> it.getKey().startsWith(prefix))
+                .mapToLong(it -> Hashes.mixed(it.getValue().revision()))
+                .sum());
   }
 
   @Override

@@ -215,8 +215,8 @@ class RemoteKvStoreTest extends RemoteStoreContract {
   void aRestoreIsNotedOnceTheStoreTakesWritesAndEndsEverywhereWithItsKey() {
     Client one = client("one");
     Client two = client("two");
-    RestoreNote first = on(one, () -> ((RemoteKvStore) one.store()).restoreNote("ring"));
-    RestoreNote second = on(two, () -> ((RemoteKvStore) two.store()).restoreNote("ring"));
+    StoreNote first = on(one, () -> ((RemoteKvStore) one.store()).restoreNote("ring"));
+    StoreNote second = on(two, () -> ((RemoteKvStore) two.store()).restoreNote("ring"));
     backend.refusesWrites = true;
     on(
         one,

@@ -216,6 +216,11 @@ class StoredLocksTest {
     }
 
     @Override
+    public CompletionStage<Long> stamp(String prefix) {
+      return ask(() -> backend.stamp(prefix));
+    }
+
+    @Override
     public CompletionStage<Contents> readAll(String prefix) {
       return ask(() -> backend.readAll(prefix));
     }

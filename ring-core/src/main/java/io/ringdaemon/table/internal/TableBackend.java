@@ -38,6 +38,12 @@ public interface TableBackend {
   CompletionStage<List<String>> list(String prefix);
 
   /**
+   * A number that changes whenever a key that begins with {@code prefix} is written or deleted. No
+   * values are read.
+   */
+  CompletionStage<Long> stamp(String prefix);
+
+  /**
    * Completes with the guard's revision after the transaction. Fails if the store finds that this
    * node doesn't hold the lock, or that the guard has changed. After any other failure, the
    * transaction may still take effect.
@@ -49,4 +55,7 @@ public interface TableBackend {
 
   /** Warns the operator that the store has gone back. */
   void reportRestore(String what);
+
+  /** Warns the operator that somebody else has changed keys of a table. */
+  void reportDamage(String what);
 }

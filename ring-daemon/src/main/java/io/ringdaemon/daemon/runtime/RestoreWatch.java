@@ -5,7 +5,7 @@ import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.store.Checkpoint;
 import io.ringdaemon.store.RemoteKvStore;
-import io.ringdaemon.store.RestoreNote;
+import io.ringdaemon.store.StoreNote;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Notices that a ring, its jobs or its locks went back in etcd or Consul, and adds that to the
- * ring's {@link RestoreNote}. It compares each state with a {@link Checkpoint} of the one before.
- * The checkpoints are saved, so that it also notices a restore that happened while the daemon was
+ * ring's {@link StoreNote}. It compares each state with a {@link Checkpoint} of the one before. The
+ * checkpoints are saved, so that it also notices a restore that happened while the daemon was
  * stopped (docs/dev/formats.md, "The note of a restore").
  *
  * <p><b>Threading:</b> confined to the loop.
@@ -44,7 +44,7 @@ final class RestoreWatch {
   private final String key;
   private final String address;
   private final String ownId;
-  private final RestoreNote note;
+  private final StoreNote note;
 
   /** By the names that the note uses. */
   private final Map<String, Checkpoint> checkpoints = new TreeMap<>();

@@ -203,7 +203,7 @@ public final class RingRuntime {
         new RingMember.Context(
             store.world(),
             store.store(),
-            store.liveness(),
+            store.liveness(node.gossip()),
             new TokensFile(node.dataDir(), tokens),
             new EpochFile(node.dataDir(), node.dataDir().resolve(name + ".epoch")),
             (peer, timeout) -> probe(node, peer, timeout),

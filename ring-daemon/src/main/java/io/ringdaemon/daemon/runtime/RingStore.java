@@ -77,11 +77,12 @@ public record RingStore(
 
   /** The tables in etcd or Consul that only the holder of the ring's {@link #lock} changes. */
   KvStore fenced(StoreLock lock, Liveness mesh) {
+    RemoteKvStore remote = (RemoteKvStore) store;
     TableBackend backend =
-        ((RemoteKvStore) store)
-            .tables(
-                lock,
-                table -> reportRestore("the table " + table + ", which the leader writes back"));
+        remote.tables(
+            lock,
+            table -> reportRestore("the table " + table + ", which the leader writes back"),
+            what -> remote.damageNote(key).add(what, local.now()));
     return new FencedStore(local.loop(), backend, mesh);
   }
 
@@ -91,13 +92,32 @@ public record RingStore(
         .stream().filter(RemoteKvStore.class::isInstance).map(RemoteKvStore.class::cast).toList();
   }
 
-  /** What is known of the nodes behind the ring's entries: without gossip nothing. */
-  Liveness liveness() {
+  /**
+   * What is known of the nodes behind the ring's entries. {@code peers}: this daemon's gossip, for
+   * any ring.
+   */
+  Liveness liveness(Optional<Gossip> peers) {
     if (gossip.isEmpty()) {
-      return Liveness.unknown();
+      return peers
+          .<Liveness>map(it -> new InStore(it.store().liveness()))
+          .orElse(Liveness.unknown());
     }
     Liveness mesh = gossip.get().liveness();
     return store instanceof MultiKvStore multi ? new BesideAnother(mesh, multi) : mesh;
+  }
+
+  /** Only heartbeats count while they arrive. */
+  private record InStore(Liveness mesh) implements Liveness {
+    @Override
+    public Report of(NodeLife node) {
+      return Report.UNKNOWN;
+    }
+
+    @Override
+    public boolean isLostByGossip(NodeLife node) {
+      State state = node.known() ? mesh.of(node).state() : State.UNKNOWN;
+      return state == State.DEAD || state == State.LEFT;
+    }
   }
 
   /**

@@ -4,7 +4,7 @@ import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.daemon.config.RingConfig;
 import io.ringdaemon.daemon.disk.CheckedLines;
 import io.ringdaemon.store.RemoteKvStore;
-import io.ringdaemon.store.RestoreNote;
+import io.ringdaemon.store.StoreNote;
 import io.ringdaemon.store.etcd.EtcdSpace;
 import io.ringdaemon.store.etcd.EtcdStore;
 import io.ringdaemon.store.etcd.SpaceWatch;
@@ -24,13 +24,18 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 
 /**
- * Warns that etcd or Consul was restored, and that etcd fills up with old revisions. Each warning
- * names the step that ends it. Any thread.
+ * Warns that etcd or Consul was restored or changed by hand, and that etcd fills up with old
+ * revisions. Each warning names the step that ends it. Any thread.
  */
 public final class StoreWarnings implements Feature {
-  private record Noted(RingStore ring, String store, RestoreNote note) {}
+  private record Noted(
+      RingStore ring,
+      String store,
+      StoreNote note,
+      BiFunction<Noted, Map<String, Instant>, Finding> warning) {}
 
   private final Loop loop;
   private final List<Noted> notes = new ArrayList<>();
@@ -53,7 +58,20 @@ public final class StoreWarnings implements Feature {
       var unused = node.dataDir().delete(file.file()); // the ring has moved, or is moving
       return;
     }
-    notes.add(new Noted(ring, store.name(), node.create(() -> store.restoreNote(ring.key()))));
+    notes.add(
+        new Noted(
+            ring,
+            store.name(),
+            node.create(() -> store.restoreNote(ring.key())),
+            StoreWarnings::restored));
+    if (node.config().memberlist().joinThroughStore()) {
+      notes.add(
+          new Noted(
+              ring,
+              store.name(),
+              node.create(() -> store.damageNote(ring.key())),
+              StoreWarnings::damaged));
+    }
     RingConfig options = Objects.requireNonNull(node.config().rings().get(ring.ring()));
     if (options.register()) { // an observer writes nothing into another program's store
       String id = options.instanceIdOr(node.self().name());
@@ -69,7 +87,7 @@ public final class StoreWarnings implements Feature {
     for (Noted noted : notes) {
       Map<String, Instant> lines = noted.note().lines();
       if (!lines.isEmpty()) {
-        problems.add(restored(noted, lines));
+        problems.add(noted.warning().apply(noted, lines));
       }
     }
     spaces.forEach(
@@ -81,8 +99,7 @@ public final class StoreWarnings implements Feature {
   }
 
   private static Finding restored(Noted noted, Map<String, Instant> lines) {
-    String delete =
-        noted.ring().kvstore().store() == Store.ETCD ? "etcdctl del " : "consul kv delete ";
+
     return new Finding(
         Finding.Level.WARNING,
         "store restored",
@@ -95,9 +112,27 @@ public final class StoreWarnings implements Feature {
         "All changes since the backup are lost. A cron job can repeat its turn, a service can run"
             + " twice until its lease ends, and a lock can be granted while its former holder still"
             + " works.",
-        "Check your jobs, pauses and locks. Then end this warning on all hosts: "
-            + delete
-            + quoted(noted.note().key()));
+        "Check your jobs, pauses and locks. " + howToEnd(noted));
+  }
+
+  private static Finding damaged(Noted noted, Map<String, Instant> lines) {
+    return new Finding(
+        Finding.Level.WARNING,
+        "store edited",
+        "Somebody has deleted or changed entries of ring %s in %s. Noticed at %s, in %s."
+            .formatted(
+                noted.ring().ring(),
+                noted.store(),
+                Collections.max(lines.values()),
+                String.join("; ", lines.keySet())),
+        "Only the leader may change these keys, so it undoes such changes from its copy.",
+        "Check your pools, and change them only with \"ring-daemon pool\". " + howToEnd(noted));
+  }
+
+  private static String howToEnd(Noted noted) {
+    String delete =
+        noted.ring().kvstore().store() == Store.ETCD ? "etcdctl del " : "consul kv delete ";
+    return "Then end this warning on all hosts: " + delete + quoted(noted.note().key());
   }
 
   /** As one word for a shell. */

@@ -1,5 +1,6 @@
 package io.ringdaemon.store.consul;
 
+import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.Stored;
 import io.ringdaemon.store.consul.ConsulHttp.ConsulResponse;
@@ -99,6 +100,13 @@ public final class ConsulBackend implements Backend {
                         .sorted()
                         .toList()
                     : List.of());
+  }
+
+  /** Consul's index forgets a deletion after a while, so the names count too. */
+  @Override
+  public CompletionStage<Long> stamp(String prefix) {
+    return http.get(ConsulHttp.keyPath(prefix) + "?keys")
+        .thenApply(answer -> Hashes.mixed(answer.index()) + answer.body().hashCode());
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
+import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.store.StoreException;
 import io.ringdaemon.store.StoreLock;
 import io.ringdaemon.store.Stored;
@@ -174,6 +175,17 @@ public final class EtcdBackend implements EtcdStore {
                 .map(found -> found.getKey().toString(StandardCharsets.UTF_8))
                 .sorted()
                 .toList());
+  }
+
+  @Override
+  public CompletionStage<Long> stamp(String prefix) {
+    GetOption keys = GetOption.builder().isPrefix(true).withKeysOnly(true).build();
+    return convert(
+        client.getKVClient().get(EtcdClient.bytes(prefix), keys),
+        answer ->
+            answer.getKvs().stream()
+                .mapToLong(found -> Hashes.mixed(found.getModRevision()))
+                .sum());
   }
 
   private <A, T> CompletionStage<T> convert(

@@ -855,7 +855,7 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "stores: a copy is written back before leases have ended",
               CORE + "table/FencedTable.java",
-              "owner.longestLease(latest.table()).plus(TableBackend.LOCK_TIME)",
+              "owner.longestLease(table).plus(TableBackend.LOCK_TIME)",
               "Duration.ZERO",
               "store-is-restored-without-a-host"),
           new Mutation(

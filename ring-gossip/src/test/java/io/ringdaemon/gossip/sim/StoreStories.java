@@ -8,6 +8,7 @@ import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.table.SimStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Pools and elections in etcd or Consul have one holder, and keep what was confirmed. */
@@ -18,6 +19,7 @@ final class StoreStories {
           new Scenario(
               "store-election-storm", 3, (sim, count) -> storm(sim, count, PoolKind.ELECTION)),
           new Scenario("store-ends-a-lock-early", 3, StoreStories::endsALockEarly),
+          new Scenario("store-is-edited", 3, StoreStories::isEdited),
           new Scenario("store-is-restored", 3, StoreStories::isRestored),
           new Scenario("store-is-restored-without-a-host", 3, StoreStories::withoutAHost));
 
@@ -46,6 +48,7 @@ final class StoreStories {
       sim.at(Duration.ofSeconds(second), () -> fault(sim, Simulation.names(count)));
     }
     PoolStories.storm(sim, count, true, kind, sim.chance().nextBoolean());
+    assertThat(sim.store.damages).as("reports of entries that nobody has touched").isEmpty();
   }
 
   private static void fault(Simulation sim, List<String> hosts) {
@@ -116,6 +119,40 @@ final class StoreStories {
     assertThat(
             team.stream().filter(it -> !it.host.equals(leader)).flatMap(it -> it.items().stream()))
         .hasSize(6);
+  }
+
+  /**
+   * An entry is deleted or overwritten. The leader may then lose its disk before it has noticed.
+   */
+  private static void isEdited(Simulation sim, int count) {
+    SimStore store = store(sim);
+    SimPool pool = PoolStories.created(sim, count, true, 3);
+    PoolStories.team(sim, pool, count, 3, 3);
+    String data = sim.chance().nextBoolean() ? "large" : "";
+    pool.data = item -> data;
+    PoolStories.list(sim, pool, 9);
+    sim.runFor(Duration.ofSeconds(30));
+    List<String> keys =
+        store.snapshot().keySet().stream().filter(it -> it.contains("/entries/")).sorted().toList();
+    String key = keys.get(sim.chance().nextInt(keys.size()));
+    store.put(key, Optional.of(new byte[] {0}).filter(any -> sim.chance().nextBoolean()));
+    String leader = leader(sim);
+    boolean losesDisk = sim.chance().nextBoolean();
+    if (losesDisk) {
+      sim.node(leader).kill();
+      sim.disk(leader).lose();
+      sim.runFor(Duration.ofMillis(sim.chance().nextInt(50, 8_000)));
+      pool.startDaemon(leader);
+    }
+    sim.runFor(MINUTE);
+
+    assertThat(pool.working()).containsExactlyInAnyOrderElementsOf(Pool.numbers(9));
+    assertThat(store.snapshot().get(key).bytes()).hasSizeGreaterThan(1);
+    // A new leader may overwrite the entry before anybody has read it.
+    assertThat(store.damages)
+        .hasSizeBetween(losesDisk ? 0 : 1, 2)
+        .allMatch(it -> it.contains("writes back"));
+    assertThat(store.restores).isEmpty();
   }
 
   /** The snapshot lacks a list and its grants. The next leader may have lost its own copy. */

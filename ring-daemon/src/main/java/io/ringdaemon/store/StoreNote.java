@@ -15,27 +15,28 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The key in which the daemons of a ring note that their store was restored, and what went back.
+ * A key in which the daemons of a ring note what has happened to their store, such as a restore.
  * All of them follow it and warn while it exists, so the operator ends the warning on every host by
  * deleting it (docs/dev/formats.md, "The note of a restore").
  *
  * <p><b>Threading:</b> confined to the loop; {@link #key} and {@link #lines} from any thread.
  * <b>Bounds:</b> {@value #MAX_LINES} lines of {@value #MAX_TEXT} characters; one write at a time.
  */
-public final class RestoreNote {
+public final class StoreNote {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon.store");
   private static final int MAX_LINES = 8;
   private static final int MAX_TEXT = 200;
   private static final long MAX_MEMORY = 1 << 20;
 
-  /** Daemons that notice a restore within this time have noticed the same one. */
-  private static final Duration SAME_RESTORE = Duration.ofSeconds(10);
+  /** Daemons that notice an event within this time have noticed the same one. */
+  private static final Duration SAME_EVENT = Duration.ofSeconds(10);
 
   /** The note is the entry without a name of a map whose prefix is the note's key. */
   private static final String NAME = "";
 
   private final World world;
   private final String key;
+  private final String logFormat; // takes the key and a line
   private final RemoteMap<Map<String, Instant>> map;
   private final Pause pause;
 
@@ -48,9 +49,10 @@ public final class RestoreNote {
   private boolean writing;
   private boolean stopped;
 
-  RestoreNote(Link link, String ringKey) {
+  StoreNote(Link link, String key, String logFormat) {
+    this.logFormat = logFormat;
     this.world = link.world();
-    this.key = ringKey + "/restored";
+    this.key = key;
     this.pause = new Pause(world, Duration.ofMillis(200), Duration.ofSeconds(5));
     this.map = new RemoteMap<>(link, key, new Text(), MAX_MEMORY);
     map.watch(
@@ -66,7 +68,7 @@ public final class RestoreNote {
     return key;
   }
 
-  /** What went back, and when that was noticed. Empty if there is nothing to warn of. */
+  /** What has happened, and when that was noticed. Empty if there is nothing to warn of. */
   public Map<String, Instant> lines() {
     return lines;
   }
@@ -87,7 +89,7 @@ public final class RestoreNote {
     if (unwritten.containsKey(text) || unwritten.size() == MAX_LINES) {
       return;
     }
-    LOG.log(Level.WARNING, "the store was restored or emptied: note={0} went_back={1}", key, text);
+    LOG.log(Level.WARNING, logFormat, key, text);
     unwritten.put(text, noticedAt.truncatedTo(ChronoUnit.SECONDS));
     publish();
     if (!writing) {
@@ -138,14 +140,14 @@ public final class RestoreNote {
     more.forEach(
         (what, at) -> {
           Instant before = all.get(what);
-          if (before == null ? all.size() < MAX_LINES : at.minus(SAME_RESTORE).isAfter(before)) {
+          if (before == null ? all.size() < MAX_LINES : at.minus(SAME_EVENT).isAfter(before)) {
             all.put(what, at);
           }
         });
     return all;
   }
 
-  /** Each line has a time, a space, and what went back. Other lines are skipped. */
+  /** Each line has a time, a space, and what has happened. Other lines are skipped. */
   private static final class Text implements StoredMap.ValueCodec<Map<String, Instant>> {
     @Override
     public byte[] encode(Map<String, Instant> note) {

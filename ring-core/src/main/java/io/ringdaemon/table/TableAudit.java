@@ -1,0 +1,107 @@
+package io.ringdaemon.table;
+
+import io.ringdaemon.kv.EntryMap;
+import io.ringdaemon.kv.MalformedValueException;
+import io.ringdaemon.table.TableKeys.Snapshot;
+import io.ringdaemon.text.Failures;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * Finds the entries of a {@link FencedTable} that somebody has deleted, changed or added in etcd or
+ * Consul, during one term. It reports them, and has them written again.
+ *
+ * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> one request at a time. The values are
+ * only read if a key has been written since the last check.
+ */
+final class TableAudit<V extends EntryMap<?, V>> {
+  /** A change of leader can double the wait, which then is still under a minute. */
+  private static final long INTERVAL = Duration.ofSeconds(20).toNanos();
+
+  private static final int MAX_NAMES = 3;
+
+  private final TableKeys<V> keys;
+  private final Batches<V> batches;
+  private final Consumer<String> report;
+
+  /** The entries that the leader has written during the check. They may differ. */
+  private final Set<String> written = new HashSet<>();
+
+  private OptionalLong checkedStamp = OptionalLong.empty();
+  private long dueAt;
+  private boolean checking;
+  private boolean stopped;
+
+  TableAudit(TableKeys<V> keys, Batches<V> batches, Consumer<String> report, long now) {
+    this.keys = keys;
+    this.batches = batches;
+    this.report = report;
+    this.dueAt = now + INTERVAL;
+  }
+
+  /** This node or a peer has found something wrong. */
+  void checkSoon(long now) {
+    dueAt = now;
+  }
+
+  void onWrite(Batches.Batch<V> batch) {
+    if (checking) {
+      written.addAll(batch.ids());
+    }
+  }
+
+  /** {@code stored}: the table after the last stored batch of this term. */
+  void tick(Snapshot<V> stored, long now) {
+    if (checking || now - dueAt < 0) {
+      return;
+    }
+    dueAt = now + INTERVAL;
+    checking = true;
+    batches.sent().ifPresent(this::onWrite);
+    var unused =
+        keys.stamp()
+            .thenCompose(stamp -> check(stamp, stored))
+            .whenComplete(
+                (done, failure) -> {
+                  checking = false;
+                  written.clear();
+                  // The ring reports an outage, and the table's watch notices a restore.
+                  if (failure != null
+                      && Failures.hasCause(failure, MalformedValueException.class)) {
+                    report.accept(Failures.message(failure));
+                  }
+                });
+  }
+
+  private CompletionStage<Void> check(long stamp, Snapshot<V> stored) {
+    return checkedStamp.equals(OptionalLong.of(stamp))
+        ? CompletableFuture.completedFuture(null)
+        : keys.differing(stored)
+            .thenAccept(
+                ids -> {
+                  checkedStamp = written.isEmpty() ? OptionalLong.of(stamp) : OptionalLong.empty();
+                  repair(ids.stream().filter(id -> !written.contains(id)).toList());
+                });
+  }
+
+  private void repair(List<String> ids) {
+    if (!stopped && !ids.isEmpty()) {
+      String more = ids.size() > MAX_NAMES ? " and %d more".formatted(ids.size() - MAX_NAMES) : "";
+      report.accept(
+          "the leader writes back "
+              + String.join(", ", ids.stream().limit(MAX_NAMES).toList())
+              + more);
+      batches.rewrite(ids);
+    }
+  }
+
+  void stop() {
+    stopped = true;
+  }
+}
