@@ -6,6 +6,7 @@ import re
 import shutil
 import signal
 import subprocess
+import uuid
 from abc import ABC, abstractmethod
 from functools import partial
 
@@ -17,6 +18,9 @@ CERTIFICATES = FOLDER / "certificates"
 # The store's own elections must not fail only because all hosts share one machine.
 PRIORITY = ("nice", "-n", "-10")
 AGENT = "consul-agent"
+TOKEN_FILE = FOLDER / "consul.token"
+# That of docs/stores.md, with the referee's prefixes.
+POLICY = 'key_prefix "cluster-" { policy = "write" } key_prefix "ring-daemon/leader/" { policy = "write" } session_prefix "" { policy = "write" }'
 
 
 class Store(ABC):
@@ -56,6 +60,13 @@ class Store(ABC):
     def leader(self) -> Host | None: ...
 
     @abstractmethod
+    def keys(self) -> list[str]: ...
+
+    @abstractmethod
+    def edit(self, key: str, value: str | None) -> None:
+        """As an operator would by mistake. None deletes the key."""
+
+    @abstractmethod
     def save(self) -> None: ...
 
     @abstractmethod
@@ -64,7 +75,7 @@ class Store(ABC):
 
     @abstractmethod
     def end_warning(self, action: str) -> bool:
-        """Runs the command that the warning of a restore names. Returns whether it names one."""
+        """Runs the command that the warning of a restore or repair names. Returns whether it names one."""
 
     @abstractmethod
     def fill(self) -> None:
@@ -139,6 +150,12 @@ class Etcd(Store):
         views = zip(self.members, self._status("member_id"), self._status("leader"), strict=True)
         return next((member for member, own, leading in views if own == leading), None)
 
+    def keys(self) -> list[str]:
+        return self._etcdctl("get", "", "--from-key", "--keys-only").stdout.split()
+
+    def edit(self, key: str, value: str | None) -> None:
+        self._etcdctl(*(["del", key] if value is None else ["put", key, value]))
+
     def save(self) -> None:
         self._etcdctl("snapshot", "save", str(SNAPSHOT), members=[self.leader() or self.members[0]])
 
@@ -184,9 +201,28 @@ class Etcd(Store):
 
 
 class Consul(Store):
-    """Each daemon talks to an agent on its own host, as docs/stores.md advises."""
+    """Each daemon talks to an agent on its own host, as docs/stores.md advises, and has only the rights that it names."""
 
     full_warning = r"(?s)full.*disk|disk.*full"
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._admin = str(uuid.uuid4())
+        self._accessors: list[str] = []  # of the daemons' tokens, the oldest first
+
+    def start(self) -> None:
+        super().start()
+        self._consul("acl", "policy", "create", "-name=daemons", f"-rules={POLICY}")
+        self.issue_token()
+
+    def issue_token(self) -> str:
+        token = json.loads(self._consul("acl", "token", "create", "-policy-name=daemons", "-format=json").stdout)
+        self._accessors.append(token["AccessorID"])
+        TOKEN_FILE.write_text(token["SecretID"])
+        return str(token["SecretID"])
+
+    def revoke_oldest_token(self) -> None:
+        self._consul("acl", "token", "delete", f"-accessor-id={self._accessors.pop(0)}")
 
     def _run_members(self) -> None:
         # With a short log, half an hour fits on the disk, and fill() is quick. A server that is away stays one of the three.
@@ -199,22 +235,23 @@ class Consul(Store):
         """The timing is what Consul's manual advises for production."""
         common = [f"-node={host.name}", f"-bind={host.ip}", "-dns-port=-1", "-grpc-tls-port=-1", "-serf-wan-port=-1", "-retry-interval=1s"]
         settings = "-hcl=disable_update_check = true performance { raft_multiplier = 1 }"
+        acl = f'-hcl=acl {{ enabled = true default_policy = "deny" tokens {{ initial_management = "{self._admin}" agent = "{self._admin}" }} }}'
         seeds = [f"-retry-join={it.ip}" for it in self.members]
-        host.start(AGENT, *PRIORITY, os.environ["REFEREE_CONSUL"], "agent", *common, settings, *seeds, *options)
+        host.start(AGENT, *PRIORITY, os.environ["REFEREE_CONSUL"], "agent", *common, settings, acl, *seeds, *options)
 
     def _consul(self, *words: str, typed: str = "", check: bool = True) -> subprocess.CompletedProcess[str]:
         address = f"CONSUL_HTTP_ADDR={self.members[0].ip}:8500"
-        return run_tool("env", address, os.environ["REFEREE_CONSUL"], *words, typed=typed, check=check)
+        return run_tool("env", address, f"CONSUL_HTTP_TOKEN={self._admin}", os.environ["REFEREE_CONSUL"], *words, typed=typed, check=check)
 
     def connect(self, host: Host) -> None:
         self._run(host, f"-data-dir={host.folder}/consul")
 
     def init_options(self) -> list[str]:
-        return ["--store=consul://127.0.0.1:8500"]
+        return ["--store=consul://127.0.0.1:8500", f"--store-token-file={TOKEN_FILE}"]
 
     def fault(self) -> str:
         for member in self.members:
-            status, text = member.ask("/v1/operator/autopilot/health", port=8500, timeout=2)
+            status, text = member.ask(f"/v1/operator/autopilot/health?token={self._admin}", port=8500, timeout=2)
             if status != 200 or json.loads(text)["FailureTolerance"] < 1:
                 return f"Consul isn't healthy: {member.name} answers {status} {text[:300]}"
         return ""
@@ -222,6 +259,12 @@ class Consul(Store):
     def leader(self) -> Host | None:
         address = self.members[0].ask("/v1/status/leader", port=8500)[1]
         return next((it for it in self.members if f'"{it.ip}:' in address), None)
+
+    def keys(self) -> list[str]:
+        return self._consul("kv", "get", "-keys", "-separator=").stdout.split()
+
+    def edit(self, key: str, value: str | None) -> None:
+        self._consul("kv", *(["delete", key] if value is None else ["put", key, value]))
 
     def save(self) -> None:
         self._consul("snapshot", "save", str(SNAPSHOT))

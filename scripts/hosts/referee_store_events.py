@@ -8,10 +8,10 @@ from collections.abc import Callable
 from functools import partial
 
 from network import Host
-from referee_cluster import BrokenPromise, Cluster, say
+from referee_cluster import BALLAST, BrokenPromise, Cluster, say, warnings_in
 from referee_events import Events, draw_items
 from referee_host import RefereeHost
-from referee_store import Store
+from referee_store import Consul, Store
 
 
 class StoreEvents(Events):
@@ -22,6 +22,8 @@ class StoreEvents(Events):
             "lose-store": self.lose_store,
             "lose-peers": self.lose_peers,
             "full-store": self.full_store,
+            "edit-store": self.edit_store,
+            "long-outage": self.long_outage,
             "restore": self.restore,
             "restore-without-one": self.restore_without_one,
             "restore-in-blackout": self.restore_in_blackout,
@@ -29,6 +31,8 @@ class StoreEvents(Events):
         }
         for verb, fault in {"kill": kill, "freeze": freeze, "cut": cut}.items():
             own |= {f"{verb}-member": partial(self.lose_member, fault), f"{verb}-store": partial(self.lose_all_members, fault)}
+        if isinstance(store, Consul):
+            own["replace-token"] = partial(self.replace_token, store)
         self._early = {"fill", *own}
         self.by_name |= own | {"wipe-all": self.wipe_all, "replace-host": self.replace_host}
         del self.by_name["upgrade"]  # UpgradeIT has the upgrade in a store
@@ -47,10 +51,50 @@ class StoreEvents(Events):
                 cluster.repair()
                 cluster.wait_out(self._store.fault)
 
-    def lose_all_members(self, fault: Callable[[Host], None]) -> None:
+    def lose_all_members(self, fault: Callable[[Host], None], seconds: int = 0) -> None:
         for member in self._store.members:
             fault(member)
-        self._cluster.pause(self._chance.choice([1, 12, 40]) + self._chance.uniform(0, 6))
+        self._cluster.pause((seconds or self._chance.choice([1, 12, 40])) + self._chance.uniform(0, 6))
+
+    def long_outage(self) -> None:
+        """It lasts longer than heartbeat_timeout."""
+        self.lose_all_members(self._chance.choice([kill, freeze, cut]), seconds=65)
+        for host in self._cluster.hosts:
+            status, answer = host.request("GET", "/rings/default/owners?key=a")
+            if status != 200:
+                raise BrokenPromise(f"without the store, a lookup on {host.name} gets {status}: {answer}")
+
+    def replace_token(self, consul: Consul) -> None:
+        """Nobody reloads the daemons. An agent accepts a revoked token for another 30 s."""
+        with self._cluster.without_rests():
+            token = consul.issue_token()
+            for host in self._cluster.hosts:
+                (host.folder / "store.token").write_text(token)
+            consul.revoke_oldest_token()
+            self._cluster.pause(50)
+
+    def edit_store(self) -> None:
+        """Deletes or overwrites an entry that is at rest. Every second time, the leading host then loses its disk."""
+        cluster, store = self._cluster, self._store
+        name = f"{BALLAST}-edited-{self._chance.randrange(1 << 30)}"
+        cluster.run(self._victim(), "pool", name, "--count=1")
+        key = next(it for it in store.keys() if it.endswith("/pools/entries/" + name))
+        cluster.pause(3)
+        say(f"  edits {key}")
+        store.edit(key, self._chance.choice([None, "oops"]))
+        if self._chance.random() < 0.5:
+            host = cluster.leading_host()
+            self._power_off(host)
+            host.wipe_disk()
+            cluster.repair()
+
+        def silence() -> str:
+            warnings = [it for host in cluster.hosts for it in warnings_in(host.get("/health")) if "writes back " + name in it["what"]]
+            is_stored = {key, key.split("/pools/")[0] + "/repaired"} <= set(store.keys())
+            return "" if warnings and is_stored and store.end_warning(warnings[0]["action"]) else f"{key} isn't written back and reported"
+
+        cluster.wait_out(silence)
+        self._is_accepted(self._victim(), "DELETE", f"/pools/{name}")
 
     def lose_store(self) -> None:
         host = self._victim()

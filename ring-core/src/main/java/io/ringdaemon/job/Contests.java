@@ -45,7 +45,7 @@ final class Contests {
    */
   private record Contest(long index, long opened, long firstDue) {}
 
-  private final Map<String, Contest> contests = BoundedMap.lru(JobKeeper.MAX_JOBS);
+  private final Map<String, Contest> contests = BoundedMap.lru(JobRoom.MAX_JOBS);
 
   /**
    * Enters a request that may begin a run. Returns when the first host was due, or nothing if this

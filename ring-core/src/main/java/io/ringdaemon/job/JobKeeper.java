@@ -26,7 +26,6 @@ import io.ringdaemon.table.VersionNumbers;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -48,16 +47,12 @@ import org.jspecify.annotations.Nullable;
  * without a lease ends sooner if its host is down, and a host that is cut off leads itself and
  * keeps its services.
  *
- * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link #MAX_JOBS} names; fewer runs of
- * each if there are many.
+ * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link JobRoom}.
  */
 final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobResult> {
-  static final int MAX_JOBS = 10_000;
 
   private static final long SILENT = LeaseTimes.SILENT.toMillis();
   private static final long WITHOUT_LEASE = LeaseTimes.WITHOUT_LEASE.toMillis();
-  private static final int MAX_RUNS = 10;
-  private static final int MIN_RUNS = 2;
 
   private final World world;
   private final KvStore store;
@@ -66,15 +61,16 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   private final RingMember member;
   private final LeaderClocks clocks;
   private final SharedTable<JobTable> shared;
+  private final JobRoom room;
   private final long started;
   private final RunTimers timers = new RunTimers();
 
   /** Services that this node has renewed since it began to lead. */
-  private final Set<String> renewed = Collections.newSetFromMap(BoundedMap.lru(MAX_JOBS));
+  private final Set<String> renewed = Collections.newSetFromMap(BoundedMap.lru(JobRoom.MAX_JOBS));
 
   private final RunningJobs running = new RunningJobs();
   private final Contests contests = new Contests();
-  private final VersionNumbers versions = new VersionNumbers(MAX_JOBS);
+  private final VersionNumbers versions = new VersionNumbers(JobRoom.MAX_JOBS);
   private JobTable surveyed = JobTable.EMPTY;
   private long highestVersion; // in that table
   private boolean awake;
@@ -104,6 +100,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
         new SharedTable.Context(
             world, store, self, member::ring, member::decider, member.majority());
     this.shared = SharedTable.open(context, courier, "jobs", key, disk, new TableOwner());
+    this.room = new JobRoom(shared);
   }
 
   private final class TableOwner implements SharedTable.Owner<JobTable> {
@@ -131,6 +128,10 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
 
   SharedTable<JobTable> shared() {
     return shared;
+  }
+
+  JobRoom room() {
+    return room;
   }
 
   Optional<String> obstacle() {
@@ -304,11 +305,9 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   private JobResult admit(
       JobTable table, JobRequest request, JobResult.Builder begun, boolean newTurn) {
     Job job = table.job(request.getName());
-    if (job.getRemoved() && table.entries().size() - table.tombstones() >= MAX_JOBS) {
-      return JobRules.result(
-          Decision.FULL,
-          job,
-          "There are 10,000 jobs already. Remove those that no host asks for any more with \"ring-daemon jobs NAME --remove\".");
+    Optional<String> full = job.getRemoved() ? room.refusal(table) : Optional.empty();
+    if (full.isPresent()) {
+      return JobRules.result(Decision.FULL, job, full.get());
     }
     if (request.getVerb() == Verb.FAIL) {
       return begun.build();
@@ -371,13 +370,26 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
           JobTable table = state.table();
           JobResult result = asNewVersion(table, rule.apply(table), state.votedEpoch());
           return changes(table, result)
-              ? new SharedTable.Outcome<>(
-                  result,
-                  table.with(new JobEntry(result.getJob())),
-                  JobTable.of(List.of(result.getJob())),
-                  Map.of())
+              ? writing(result, state)
               : SharedTable.Outcome.unchanged(result, state);
         });
+  }
+
+  /** Writes the job of a result, and the jobs that must make room for it. */
+  private SharedTable.Outcome<JobTable, JobResult> writing(
+      JobResult result, SharedTable.State<JobTable> state) {
+    Job job = result.getJob();
+    JobTable grown = state.table().with(new JobEntry(job));
+    List<Job> shortened =
+        room.shortened(grown).stream()
+            .map(it -> nextVersion(grown, it, floor(), state.votedEpoch()))
+            .toList();
+    JobTable next = grown.withAll(shortened);
+    return new SharedTable.Outcome<>(
+        result.toBuilder().setJob(next.job(job.getName())).build(),
+        next,
+        JobTable.of(List.of(job)).withAll(shortened),
+        Map.of());
   }
 
   /** Applies a rule about the whole table. Without voters, it also waits for this node's disk. */
@@ -410,31 +422,17 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
    */
   Job nextVersion(JobTable table, Job job, long floor, long term) {
     Job before = table.job(job.getName());
-    int runs =
-        table.entries().size() - table.tombstones() <= MAX_JOBS / MAX_RUNS ? MAX_RUNS : MIN_RUNS;
+
     long version =
         versions.next(
             job.getName(), Math.max(before.getIndex(), floor), world.now().toEpochMilli());
     // What a store's restore has lost is only known by its timestamps.
     long timestamp = inStore() ? version / 1_000 : world.now().getEpochSecond();
-    return job.toBuilder()
-        .clearRuns()
-        .addAllRuns(keptRuns(job, runs))
-        .clearSkips()
-        .addAllSkips(job.getSkipsList().stream().limit(runs / 2).toList())
+    return JobRoom.withUsualHistory(table, job).toBuilder()
         .setTerm(Math.max(term, before.getTerm()))
         .setIndex(version)
         .setTimestamp(Math.max(before.getTimestamp(), timestamp))
         .build();
-  }
-
-  /** The latest runs. Extra runs don't push out the one that has the job's due time. */
-  private static List<JobRun> keptRuns(Job job, int limit) {
-    List<JobRun> kept = new ArrayList<>(job.getRunsList().stream().limit(limit).toList());
-    DueTimes.lastTurn(job)
-        .filter(run -> run.getDue() > 0 && !kept.contains(run))
-        .ifPresent(run -> kept.set(limit - 1, run));
-    return kept;
   }
 
   /** Starts the timer. A ring without jobs and voters has none, and sends no messages. */

@@ -72,6 +72,7 @@ public final class JobMember {
 
   private volatile JobTable table = JobTable.EMPTY;
   private volatile Set<String> unconfirmed = Set.of(); // by job and epoch
+  private volatile double fullness;
   private long heardEpoch; // of the latest leader
   private long heardSince; // when that leader was first heard, or heard again after a silence
   private boolean watching;
@@ -119,6 +120,7 @@ public final class JobMember {
             value -> {
               seeEdits(value);
               table = value;
+              fullness = keeper.room().fullness(value);
               // Voters get the empty table before the first job, so that a lost disk shows.
               if (!value.entries().isEmpty() || member.majority().isPresent()) {
                 keeper.wake();
@@ -160,10 +162,9 @@ public final class JobMember {
     return table;
   }
 
-  /** How much of its limit the table takes: from 0 to 1. Any thread. */
+  /** How much of its nearest limit the table takes; 1 if it is full. Any thread. */
   public double fullness() {
-    JobTable known = table;
-    return (double) (known.entries().size() - known.tombstones()) / JobKeeper.MAX_JOBS;
+    return fullness;
   }
 
   /** The time by the clock that dated a job, in Unix milliseconds. Any thread. */

@@ -1,6 +1,5 @@
 package io.ringdaemon.job;
 
-import io.ringdaemon.kv.Difference;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.node.NodeLife;
@@ -132,10 +131,10 @@ record JobSnapshots(World world, NodeLife self, JobKeeper keeper)
     if (jobs.isEmpty()) {
       return table;
     }
-    JobTable next = table.after(new Difference<>(JobTable.of(jobs), List.of()));
+    JobTable next = table.withAll(jobs);
     // The jobs of several rings come together here. Beyond the usual limit, new names are refused
     // as in any full table.
-    int limit = part.getSeveralRings() ? JobCodec.INSTANCE.maxEntries() : JobKeeper.MAX_JOBS;
+    int limit = part.getSeveralRings() ? JobCodec.INSTANCE.maxEntries() : JobRoom.MAX_JOBS;
     if (next.entries().size() - next.tombstones()
         > Math.max(limit, table.entries().size() - table.tombstones())) {
       throw new SnapshotRefusedException(

@@ -1,5 +1,6 @@
 package io.ringdaemon.job;
 
+import io.ringdaemon.kv.Difference;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.SharedList;
 import io.ringdaemon.proto.Job;
@@ -21,6 +22,11 @@ public final class JobTable extends EntryMap<JobEntry, JobTable> {
   @Override
   protected JobTable create(String[] ids, SharedList<JobEntry> entries, @Nullable String version) {
     return new JobTable(ids, entries, version);
+  }
+
+  /** Replaces these jobs, whatever their versions. */
+  JobTable withAll(List<Job> jobs) {
+    return jobs.isEmpty() ? this : after(new Difference<>(of(jobs), List.of()));
   }
 
   /** Sorted by name. Each has at least one run. */

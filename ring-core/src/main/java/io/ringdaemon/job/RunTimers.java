@@ -32,7 +32,7 @@ final class RunTimers {
   }
 
   private final InheritedLeases<Run> inherited = new InheritedLeases<>();
-  private final LeaseTimers<String, Version> timers = new LeaseTimers<>(JobKeeper.MAX_JOBS);
+  private final LeaseTimers<String, Version> timers = new LeaseTimers<>(JobRoom.MAX_JOBS);
 
   /** Until then a daemon that doesn't know leases may have confirmed renewals. */
   private long olderUntil = Long.MIN_VALUE / 2;

@@ -17,6 +17,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -75,6 +76,9 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   /** After the store was unavailable, other nodes look dead until their heartbeats arrive. */
   private static final long STORE_SETTLES = Duration.ofSeconds(10).toNanos();
 
+  /** Of a value in etcd or Consul. The rest is for renewals and tombstones. */
+  private static final double SHARE_WITH_RESERVE = 0.99;
+
   private final World world;
   private final KvStore store;
   private final Key<LockTable> key;
@@ -91,6 +95,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private final GossipCheck gossipCheck = new GossipCheck();
 
   private long lastIndex;
+  private volatile double storeFullness;
   private long sweptAt;
   private long troubledAt; // when the store last failed, or this process was paused
 
@@ -366,7 +371,10 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     long now = world.now().toEpochMilli();
     LockRules.Outcome outcome =
         shared.hasManyWriters()
-            ? rules.applyInStore(state.table(), command, nextIndex(), now)
+            ? withinStore(
+                state.table(),
+                command,
+                rules.applyInStore(state.table(), command, nextIndex(), now))
             : rules().apply(state.table(), command, nextIndex(), now);
     if (mode() == Mode.STRONG) {
       Capacity capacity = strong.orElseThrow().capacity();
@@ -378,6 +386,39 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
         outcome.table(),
         changes,
         id == 0 ? Map.of() : Map.of(changes.index(), id));
+  }
+
+  /**
+   * Refuses what doesn't fit into a value of etcd or Consul. Plain writes leave room for elections.
+   */
+  @SuppressWarnings("ReferenceEquality") // rules return the same table if nothing changed
+  private LockRules.Outcome withinStore(
+      LockTable before, LockCommand command, LockRules.Outcome outcome) {
+    LockTable next = outcome.table();
+    // A client would take a refused renewal for the end of its session.
+    if (next == before
+        || !(command instanceof LockCommand.Transaction
+            || command instanceof LockCommand.CreateSession)) {
+      return outcome;
+    }
+    boolean grows = next.totals().bytes() > before.totals().bytes();
+    double share =
+        !grows
+            ? 1
+            : LockRules.mayUseReserve(command) ? SHARE_WITH_RESERVE : ValueStore.SHARE_FOR_GROWTH;
+    boolean surelyFits =
+        shared.fullness(next, outcome.result().entries().totals().bytes()) <= share;
+    return surelyFits
+        ? outcome
+        : shared
+            .tooLarge(next, share)
+            .map(why -> LockRules.noRoom(before, " (" + why + ")"))
+            .orElse(outcome);
+  }
+
+  /** Of the store's limit for plain writes; 0 in gossip. Any thread. */
+  double storeFullness() {
+    return storeFullness;
   }
 
   private LockResult answered(LockCommand command, LockResult result) {
@@ -405,6 +446,11 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private void tick() {
     long now = world.nanoTime();
     shared.tick();
+    storeFullness =
+        shared
+            .current()
+            .map(it -> shared.fullness(it, 0) / ValueStore.SHARE_FOR_GROWTH)
+            .orElse(0.0);
     if (now - sweptAt >= SWEEP) {
       if (now - sweptAt > 4 * SWEEP) {
         timers.stoodStill(now - sweptAt);

@@ -169,6 +169,11 @@ public final class LockMember {
     return keeper.loaded();
   }
 
+  /** How much of their limit in etcd or Consul the locks take; 0 in gossip. Any thread. */
+  public double storeFullness() {
+    return keeper.storeFullness();
+  }
+
   /** Why this node leads but can't change advisory locks; empty if it can. Any thread. */
   public Optional<String> obstacle() {
     return keeper.obstacle();

@@ -162,10 +162,15 @@ public final class LockRules {
     }
 
     if (edit.growth > 0 && isFull(edit.table, mayUseReserve(command))) {
-      String full = "no room for more locks: remove keys and sessions that nobody needs";
-      return new Outcome(table, refused(new Failure(0, true, full)));
+      return noRoom(table, "");
     }
     return new Outcome(edit.table, result);
+  }
+
+  static Outcome noRoom(LockTable table, String detail) {
+    String full =
+        "no room for more locks%s: remove keys and sessions that nobody needs".formatted(detail);
+    return new Outcome(table, refused(new Failure(0, true, full)));
   }
 
   /**

@@ -59,6 +59,12 @@ public interface Backend extends AutoCloseable {
    */
   Following followAll(String prefix, long asOf, Follower<Contents> follower);
 
+  /**
+   * Uses this password or token from now on, and reads the certificates again. Blocks, and fails
+   * with {@link IllegalArgumentException} on bad ones.
+   */
+  void renewCredentials(String secret);
+
   /** Cancels all requests and watches. May block for a moment. */
   @Override
   void close();

@@ -38,6 +38,10 @@ public final class MemoryBackend implements Backend {
   Duration watchDelay = WAY;
   long revision = 1;
   public int writes;
+  public int largestValue = 1 << 20;
+
+  /** A limit that its operator has set, and that clients don't know. */
+  public int configuredLimit = Integer.MAX_VALUE;
 
   public MemoryBackend(VirtualTime time) {
     this.time = time;
@@ -120,7 +124,7 @@ public final class MemoryBackend implements Backend {
 
   @Override
   public int largestValue() {
-    return 1 << 20;
+    return largestValue;
   }
 
   @Override
@@ -139,6 +143,10 @@ public final class MemoryBackend implements Backend {
 
   @Override
   public CompletionStage<WriteResult> write(String key, byte[] value, long expected) {
+    if (value.length > configuredLimit) {
+      return CompletableFuture.failedFuture(
+          new StoreException(StoreException.Reason.TOO_LARGE, "it is too large"));
+    }
     if (refusesWrites) {
       return CompletableFuture.failedFuture(
           new StoreException(refusal, "writing is not permitted"));
@@ -222,6 +230,11 @@ public final class MemoryBackend implements Backend {
       time.after(WAY, () -> follower.changed(now));
     }
     return () -> watches.remove(watching);
+  }
+
+  @Override
+  public void renewCredentials(String secret) {
+    throw new UnsupportedOperationException();
   }
 
   @Override

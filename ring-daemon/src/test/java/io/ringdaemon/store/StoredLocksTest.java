@@ -250,6 +250,11 @@ class StoredLocksTest {
     }
 
     @Override
+    public void renewCredentials(String secret) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void close() {}
   }
 }

@@ -10,6 +10,9 @@ import java.util.Optional;
  * backup. On the loop.
  */
 public interface ValueStore {
+  /** New data may fill this share of a value. The rest is kept for the work that exists. */
+  double SHARE_FOR_GROWTH = 0.95;
+
   /** A store within one process, which has no such limit and no backups. */
   ValueStore IN_MEMORY =
       new ValueStore() {

@@ -21,6 +21,7 @@ import io.ringdaemon.daemon.runtime.LoneGossip;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.PartitionRuntime;
 import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.daemon.runtime.StoreCredentials;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.election.WorkLease;
 import io.ringdaemon.gossip.mesh.JoinResult;
@@ -90,6 +91,7 @@ public final class Daemon implements Service {
   private final List<Feature> features;
   private final SharedSummaries summaries = new SharedSummaries(this::summaries);
   private final HttpCredentials credentials;
+  private final StoreCredentials storeCredentials;
   private final NettyLoop loop;
   private final Parts parts;
   private final Optional<ForgetCheck> forgetCheck;
@@ -117,6 +119,7 @@ public final class Daemon implements Service {
       ApplicationRings applications,
       List<Feature> features,
       HttpCredentials credentials,
+      StoreCredentials storeCredentials,
       NettyLoop loop,
       Parts parts) {
     this.config = config;
@@ -126,6 +129,7 @@ public final class Daemon implements Service {
     this.applications = applications;
     this.features = features;
     this.credentials = credentials;
+    this.storeCredentials = storeCredentials;
     this.loop = loop;
     this.parts = parts;
     this.changes = new ClientTasks(loop);
@@ -218,6 +222,7 @@ public final class Daemon implements Service {
    * #refuseReload}. Blocks: not on the loop.
    */
   public synchronized void reload(DaemonConfig next) {
+    storeCredentials.check();
     DaemonConfig running = config();
     Set<String> voting =
         rings.entrySet().stream()

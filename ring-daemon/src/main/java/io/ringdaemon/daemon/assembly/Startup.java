@@ -212,7 +212,7 @@ public final class Startup {
     // Features that need no ring come first: if one can't start, no instance has registered yet.
     run.accept(new KeptFileWarnings(node));
     run.accept(Pairs.start(node, stores));
-    run.accept(new StoreWarnings(node, places.values(), stores.etcds()));
+    run.accept(new StoreWarnings(node, places.values(), stores));
     Dns.start(first.dns(), metrics).ifPresent(run);
 
     Map<String, VoteStore.Saved> votes = new HashMap<>();
@@ -262,6 +262,7 @@ public final class Startup {
                     applications,
                     features,
                     credentials,
+                    stores.credentials(),
                     loop,
                     parts));
     started.complete(daemon);

@@ -6,7 +6,6 @@ import io.ringdaemon.daemon.disk.CheckedLines;
 import io.ringdaemon.store.RemoteKvStore;
 import io.ringdaemon.store.StoreNote;
 import io.ringdaemon.store.etcd.EtcdSpace;
-import io.ringdaemon.store.etcd.EtcdStore;
 import io.ringdaemon.store.etcd.SpaceWatch;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.web.DaemonState;
@@ -27,8 +26,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * Warns that etcd or Consul was restored or changed by hand, and that etcd fills up with old
- * revisions. Each warning names the step that ends it. Any thread.
+ * Warns that etcd or Consul was restored or changed by hand, that new credentials can't be used,
+ * and that etcd fills up with old revisions. Each warning names the step that ends it. Any thread.
  */
 public final class StoreWarnings implements Feature {
   private record Noted(
@@ -38,6 +37,7 @@ public final class StoreWarnings implements Feature {
       BiFunction<Noted, Map<String, Instant>, Finding> warning) {}
 
   private final Loop loop;
+  private final StoreCredentials credentials;
   private final List<Noted> notes = new ArrayList<>();
   private final List<RestoreWatch> watches = new ArrayList<>();
 
@@ -45,10 +45,11 @@ public final class StoreWarnings implements Feature {
   private final Map<String, SpaceWatch> spaces = new LinkedHashMap<>();
 
   /** Reads files, so not on the loop. Must be called before the rings start. */
-  public StoreWarnings(NodeContext node, Collection<RingStore> rings, List<EtcdStore> etcds) {
+  public StoreWarnings(NodeContext node, Collection<RingStore> rings, Stores stores) {
+    this.credentials = stores.credentials();
     this.loop = node.world().loop();
     rings.forEach(ring -> watchForRestores(node, ring));
-    etcds.forEach(etcd -> spaces.computeIfAbsent(etcd.name(), name -> etcd.watchSpace()));
+    stores.etcds().forEach(etcd -> spaces.computeIfAbsent(etcd.name(), name -> etcd.watchSpace()));
   }
 
   private void watchForRestores(NodeContext node, RingStore ring) {
@@ -83,7 +84,7 @@ public final class StoreWarnings implements Feature {
 
   @Override
   public Optional<Summary> summary() {
-    List<Finding> problems = new ArrayList<>();
+    List<Finding> problems = new ArrayList<>(credentials.findings());
     for (Noted noted : notes) {
       Map<String, Instant> lines = noted.note().lines();
       if (!lines.isEmpty()) {

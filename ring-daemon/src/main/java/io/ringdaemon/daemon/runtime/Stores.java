@@ -11,6 +11,8 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.RemoteKvStore;
 import io.ringdaemon.store.consul.ConsulBackend;
+import io.ringdaemon.store.consul.ConsulConfig;
+import io.ringdaemon.store.etcd.EtcdConfig;
 import io.ringdaemon.store.etcd.EtcdStore;
 import io.ringdaemon.store.multi.MultiKvStore;
 import io.ringdaemon.time.World;
@@ -31,6 +33,7 @@ public final class Stores {
   private final Optional<GossipKvStore> gossip;
   private final Metrics metrics;
   private final KvStore memory;
+  private final StoreCredentials credentials = new StoreCredentials();
 
   /** The mesh whose trusted time counts for all stores; empty if the host's clock does. */
   private final Optional<GossipKvStore> clock;
@@ -82,8 +85,12 @@ public final class Stores {
     return remote.store().map(kvstore.prefix(), codec, memory);
   }
 
+  public StoreCredentials credentials() {
+    return credentials;
+  }
+
   /** The connections to etcd that are open so far. */
-  public List<EtcdStore> etcds() {
+  List<EtcdStore> etcds() {
     return remotes.values().stream()
         .map(Remote::backend)
         .filter(EtcdStore.class::isInstance)
@@ -115,21 +122,27 @@ public final class Stores {
   private Remote etcd(KvStoreConfig.Etcd options) {
     return remotes.computeIfAbsent(
         options,
-        same ->
-            remote(
-                EtcdStore.open(StoreOptions.etcd(options)),
-                options.maxRetries(),
-                RemoteKvStore.Settings.DEFAULTS.conflictPause()));
+        same -> {
+          EtcdConfig config = StoreOptions.etcd(options);
+          Backend backend = EtcdStore.open(config);
+          credentials.watch(
+              backend, options.passwordFile(), options::secret, config.password(), config.tls());
+          return remote(
+              backend, options.maxRetries(), RemoteKvStore.Settings.DEFAULTS.conflictPause());
+        });
   }
 
   private Remote consul(KvStoreConfig.Consul options) {
     return remotes.computeIfAbsent(
         options,
-        same ->
-            remote(
-                new ConsulBackend(world, StoreOptions.consul(options)),
-                RemoteKvStore.Settings.DEFAULTS.maxAttempts(),
-                options.casRetryDelay()));
+        same -> {
+          ConsulConfig config = StoreOptions.consul(options);
+          Backend backend = new ConsulBackend(world, config);
+          credentials.watch(
+              backend, options.aclTokenFile(), options::secret, config.token(), config.tls());
+          return remote(
+              backend, RemoteKvStore.Settings.DEFAULTS.maxAttempts(), options.casRetryDelay());
+        });
   }
 
   private Remote remote(Backend backend, int maxAttempts, Duration conflictPause) {
@@ -142,6 +155,7 @@ public final class Stores {
 
   /** Ends watches and connections. Blocks for a moment. */
   public void stop() {
+    credentials.stop();
     world.loop().execute(() -> remotes.values().forEach(one -> one.store().stop()));
     remotes.values().forEach(one -> one.backend().close());
   }

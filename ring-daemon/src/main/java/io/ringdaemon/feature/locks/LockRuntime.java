@@ -216,7 +216,7 @@ final class LockRuntime implements LockService, ChosenRing.Running {
     return strong
         .filter(StrongTable::isStrong)
         .map(it -> (double) sum.bytes() / it.capacity().bytes())
-        .orElse((double) sum.memory() / MAX_MEMORY);
+        .orElse(Math.max((double) sum.memory() / MAX_MEMORY, member.storeFullness()));
   }
 
   @Override

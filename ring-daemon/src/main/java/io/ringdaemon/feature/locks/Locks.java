@@ -38,7 +38,7 @@ public final class Locks implements Feature, SnapshotSource {
             node.metrics(),
             "locks",
             locks::fullness,
-            "At 100 %, plain writes are refused. Sessions and acquisitions go on up to 125 %.",
+            "At 100 %, plain writes are refused. Sessions and acquisitions have a reserve.",
             "Remove keys and sessions that nobody needs. Strong locks have more room if all daemons have table_log.");
     return List.of(voted, locks.chosen(), new Locks(locks), fullness);
   }

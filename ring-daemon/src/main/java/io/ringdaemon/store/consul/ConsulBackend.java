@@ -147,6 +147,11 @@ public final class ConsulBackend implements Backend {
   }
 
   @Override
+  public void renewCredentials(String token) {
+    http.renewCredentials(token);
+  }
+
+  @Override
   public void close() {
     http.close();
   }

@@ -55,21 +55,35 @@ final class ConsulHttp implements AutoCloseable {
   }
 
   private final ConsulConfig config;
-  private final HttpClient client;
+  private volatile HttpClient client;
+  private volatile String token;
   private volatile String host;
   private final Map<Object, CompletableFuture<?>> pending = new ConcurrentHashMap<>();
 
   /** Fails with {@link IllegalArgumentException} on bad certificates. */
   ConsulHttp(ConsulConfig config) {
     this.config = config;
+    this.client = newClient(config);
+    this.token = config.token();
+    this.host = config.host();
+    resolve();
+  }
+
+  private static HttpClient newClient(ConsulConfig config) {
     HttpClient.Builder builder =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(config.requestTimeout());
     config.tls().ifPresent(tls -> configureTls(builder, tls));
-    this.client = builder.build();
-    this.host = config.host();
-    resolve();
+    return builder.build();
+  }
+
+  /** A replaced client finishes its requests, and ends when it is collected. */
+  void renewCredentials(String next) {
+    if (config.tls().isPresent()) {
+      client = newClient(config);
+    }
+    token = next;
   }
 
   /**
@@ -132,8 +146,8 @@ final class ConsulHttp implements AutoCloseable {
     String scheme = config.tls().isPresent() ? "https://" : "http://";
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(scheme + host + path)).method(method, body);
-    if (!config.token().isEmpty()) {
-      request.header("X-Consul-Token", config.token());
+    if (!token.isEmpty()) {
+      request.header("X-Consul-Token", token);
     }
     CompletableFuture<HttpResponse<byte[]>> sent =
         client.sendAsync(request.build(), info -> new Bounded());

@@ -52,6 +52,7 @@ public final class EtcdBackend implements EtcdStore {
 
   private final EtcdConfig config;
   private final EtcdMembers members;
+  private final EtcdLogin login;
   private final Client client;
 
   /**
@@ -60,7 +61,16 @@ public final class EtcdBackend implements EtcdStore {
   public EtcdBackend(EtcdConfig config) {
     this.config = config;
     this.members = new EtcdMembers(config);
-    this.client = EtcdClient.of(config, members);
+    this.login = new EtcdLogin(config, members);
+    this.client = EtcdClient.of(config, config.username().isEmpty() ? members : login);
+  }
+
+  @Override
+  public void renewCredentials(String password) {
+    if (config.tls().isPresent()) {
+      members.reconnect(config);
+    }
+    login.usePassword(password);
   }
 
   @Override

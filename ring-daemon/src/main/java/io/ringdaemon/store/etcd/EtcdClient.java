@@ -2,7 +2,7 @@ package io.ringdaemon.store.etcd;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
-import io.etcd.jetcd.ClientBuilder;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
@@ -21,21 +21,17 @@ final class EtcdClient {
   private EtcdClient() {}
 
   /** All its calls go through {@code members}, so its own connections are never opened. */
-  static Client of(EtcdConfig config, EtcdMembers members) {
-    ClientBuilder builder =
-        Client.builder()
-            .endpoints(config.endpoints().stream().map(at -> URI.create("http://" + at)).toList())
-            // Fail at once, with the reason. The callers decide when to retry, except that the
-            // first request after a token has expired is sent again with a new one.
-            .waitForReady(false)
-            .retryMaxAttempts(1)
-            .retryDelay(1)
-            .retryMaxDelay(2)
-            .interceptor(members);
-    if (!config.username().isEmpty()) {
-      builder.user(bytes(config.username())).password(bytes(config.password()));
-    }
-    return builder.build();
+  static Client of(EtcdConfig config, ClientInterceptor members) {
+    return Client.builder()
+        .endpoints(config.endpoints().stream().map(at -> URI.create("http://" + at)).toList())
+        // Fail at once, with the reason. The callers decide when to retry, except that the
+        // first request after a token has expired is sent again with a new one.
+        .waitForReady(false)
+        .retryMaxAttempts(1)
+        .retryDelay(1)
+        .retryMaxDelay(2)
+        .interceptor(members)
+        .build();
   }
 
   /** Fails with {@link IllegalArgumentException} on bad certificates. */

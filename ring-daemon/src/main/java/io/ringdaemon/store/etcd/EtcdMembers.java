@@ -72,7 +72,7 @@ final class EtcdMembers implements ClientInterceptor {
   /** A member of etcd, and the connection to it. */
   static final class Member {
     private final String endpoint;
-    private final ManagedChannel channel;
+    private volatile ManagedChannel channel;
     private boolean probing;
     private long reconnectedAt = System.nanoTime();
 
@@ -135,15 +135,37 @@ final class EtcdMembers implements ClientInterceptor {
   public <Q, A> ClientCall<Q, A> interceptCall(
       MethodDescriptor<Q, A> method, CallOptions options, Channel unused) {
     return EtcdCall.isRequest(method)
-        ? new EtcdCall<>(this, method, withDeadline(options))
+        ? newRequest(method, options, requestTimeout)
         : current.channel.newCall(method, options);
   }
 
+  <Q, A> ClientCall<Q, A> newRequest(
+      MethodDescriptor<Q, A> method, CallOptions options, Duration timeout) {
+    return new EtcdCall<>(this, method, withDeadline(options, timeout));
+  }
+
+  /**
+   * Reads the certificates again, and replaces all connections. Requests on the old ones still end.
+   * Any thread; blocks.
+   */
+  void reconnect(EtcdConfig config) {
+    for (Member member : members) {
+      ManagedChannel next = EtcdClient.channel(config, member.endpoint);
+      var unused =
+          after(
+              Duration.ZERO,
+              () -> {
+                ManagedChannel old = member.channel;
+                member.channel = next;
+                old.shutdown();
+              });
+    }
+    var unused = after(Duration.ZERO, () -> moveListeners.forEach(Runnable::run));
+  }
+
   /** Answers arrive on this class's thread. */
-  private CallOptions withDeadline(CallOptions options) {
-    return options
-        .withDeadlineAfter(requestTimeout.toNanos(), TimeUnit.NANOSECONDS)
-        .withExecutor(thread);
+  private CallOptions withDeadline(CallOptions options, Duration timeout) {
+    return options.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS).withExecutor(thread);
   }
 
   /** {@code host:port} of the member in use. */
@@ -151,7 +173,7 @@ final class EtcdMembers implements ClientInterceptor {
     return current.endpoint;
   }
 
-  /** Calls {@code listener} whenever another member is chosen, until the result is run. */
+  /** Calls {@code listener} whenever another connection is chosen, until the result is run. */
   Runnable onMove(Runnable listener) {
     moveListeners.add(listener);
     return () -> moveListeners.remove(listener);
@@ -219,7 +241,7 @@ final class EtcdMembers implements ClientInterceptor {
     member.probing = true;
     member.send(
         KVGrpc.getRangeMethod(),
-        withDeadline(CallOptions.DEFAULT),
+        withDeadline(CallOptions.DEFAULT, requestTimeout),
         new Metadata(),
         PROBE,
         new ClientCall.Listener<RangeResponse>() {

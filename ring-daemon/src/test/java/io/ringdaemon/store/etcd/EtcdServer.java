@@ -219,4 +219,18 @@ public final class EtcdServer extends RealServer {
   private static String base64(byte[] bytes) {
     return Base64.getEncoder().encodeToString(bytes);
   }
+
+  /** How many logins it has begun. */
+  int logins() throws IOException, InterruptedException {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://" + endpoint() + "/metrics"))
+            .timeout(Duration.ofSeconds(30))
+            .build();
+    return HTTP.send(request, HttpResponse.BodyHandlers.ofString())
+        .body()
+        .lines()
+        .filter(it -> it.startsWith("grpc_server_started_total") && it.contains("\"Authenticate\""))
+        .mapToInt(it -> Integer.parseInt(it.substring(it.lastIndexOf(' ') + 1)))
+        .sum();
+  }
 }

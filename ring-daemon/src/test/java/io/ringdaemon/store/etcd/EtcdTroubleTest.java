@@ -2,6 +2,7 @@ package io.ringdaemon.store.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.kv.Key;
 import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.RealClient;
 import io.ringdaemon.store.StoreTroubleContract;
@@ -150,5 +151,52 @@ class EtcdTroubleTest extends StoreTroubleContract {
     assertThat(EtcdMetrics.read(config(List.of(etcd.endpoint()), "", ""), etcd.endpoint()).quota())
         .as("the quota needs no rights")
         .isEqualTo(2L << 30);
+  }
+
+  @Test
+  void allKeysShareOneLoginThatOutlastsTheirRequests() throws Exception {
+    EtcdServer etcd = EtcdServer.start(folder, "--bcrypt-cost=13");
+    open.add(etcd);
+    authenticate(etcd);
+    RealClient one =
+        client(
+            new EtcdConfig(
+                List.of(etcd.endpoint()),
+                LONG,
+                Duration.ofMillis(200),
+                "root",
+                "secret",
+                Optional.empty()));
+    for (int i = 0; i < 9; i++) {
+      var key = new Key<>("key-" + i, KEY.codec());
+      one.on(() -> one.store().get(key));
+    }
+
+    untilWell(one);
+    assertThat(etcd.logins()).isEqualTo(1);
+  }
+
+  @Test
+  void aWrongPasswordIsTriedWithGrowingPausesAndANewOneAtOnce() throws Exception {
+    EtcdServer etcd = etcd();
+    authenticate(etcd);
+    try (EtcdBackend backend = new EtcdBackend(config(List.of(etcd.endpoint()), "root", "guess"))) {
+      long began = System.nanoTime();
+      Awaitility.await("four logins")
+          .atMost(Duration.ofMinutes(2))
+          .until(
+              () -> {
+                assertThat(backend.read("a"))
+                    .failsWithin(LONG)
+                    .withThrowableThat()
+                    .withMessageContaining("check etcd.username");
+                return etcd.logins() == 4;
+              });
+      assertThat(Duration.ofNanos(System.nanoTime() - began))
+          .isGreaterThan(Duration.ofMillis(500 + 1_000 + 2_000));
+
+      backend.renewCredentials("secret");
+      assertThat(backend.read("a")).succeedsWithin(LONG);
+    }
   }
 }

@@ -48,10 +48,7 @@ public record TlsCredentials(
   static TlsCredentials load(Tls tls) {
     List<X509Certificate> chain = PemFile.certificates(tls.certificate());
     PrivateKey key = PemFile.privateKey(tls.key());
-    if (!fit(key, chain.get(0).getPublicKey())) {
-      throw new SecretFileException(
-          tls.key(), "not the key of the first certificate in " + tls.certificate());
-    }
+    requirePair(tls.certificate(), chain, tls.key(), key);
     List<X509Certificate> authorities = new ArrayList<>();
     for (Path file : tls.authorities()) {
       authorities.addAll(PemFile.certificates(file));
@@ -68,6 +65,19 @@ public record TlsCredentials(
           chain.get(0).getSubjectX500Principal().getName());
     } catch (SSLException | IllegalArgumentException e) {
       throw new SecretFileException(tls.certificate(), "can't be used: " + e.getMessage());
+    }
+  }
+
+  /** Fails with a {@link SecretFileException} unless the key belongs to the certificate. Blocks. */
+  public static void requirePair(Path certificate, Path key) {
+    requirePair(certificate, PemFile.certificates(certificate), key, PemFile.privateKey(key));
+  }
+
+  private static void requirePair(
+      Path certificate, List<X509Certificate> chain, Path keyFile, PrivateKey key) {
+    if (!fit(key, chain.get(0).getPublicKey())) {
+      throw new SecretFileException(
+          keyFile, "not the key of the first certificate in " + certificate);
     }
   }
 

@@ -1,0 +1,200 @@
+package io.ringdaemon.store.etcd;
+
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthenticateRequest;
+import io.etcd.jetcd.api.AuthenticateResponse;
+import io.etcd.jetcd.support.Errors;
+import io.grpc.CallCredentials;
+import io.grpc.CallCredentials.MetadataApplier;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.ringdaemon.store.StoreException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Gives all calls to etcd the token of one shared login. By itself, jetcd logs in for each call
+ * that has no token. etcd hashes the password each time, even if the client has given up, so a busy
+ * etcd would never catch up.
+ *
+ * <p>A login gets much more time than a request. Until etcd has accepted a token, the pauses
+ * between logins double. Calls fail at once during a pause, with the last cause.
+ *
+ * <p><b>Threading:</b> called from any thread; state is confined to the thread of {@link
+ * EtcdMembers}. <b>Bounds:</b> one login at a time; a call waits for less than its own timeout.
+ */
+final class EtcdLogin implements ClientInterceptor {
+  private static final Metadata.Key<String> TOKEN =
+      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final long FIRST_PAUSE = Duration.ofSeconds(1).toNanos();
+  private static final long MAX_PAUSE = Duration.ofSeconds(30).toNanos();
+
+  /** After an outage, a daemon returns as soon with a password as without one. */
+  private static final long MAX_PAUSE_IN_OUTAGE = Duration.ofSeconds(5).toNanos();
+
+  private final EtcdMembers members;
+  private final String user;
+
+  /** Ends before a call's deadline, so that its failure names the login. */
+  private final Duration maxWait;
+
+  private final Map<MetadataApplier, Credentials> waiting = new LinkedHashMap<>();
+  private String password;
+  private String token = ""; // empty without one
+  private boolean loggingIn;
+  private String lastFailure = "";
+  private long pause = FIRST_PAUSE;
+  private long nextLoginAt = System.nanoTime();
+
+  EtcdLogin(EtcdConfig config, EtcdMembers members) {
+    this.members = members;
+    this.user = config.username();
+    this.password = config.password();
+    this.maxWait = config.requestTimeout().multipliedBy(3).dividedBy(4);
+  }
+
+  /** Those of one call. gRPC asks for them once it has a connection. */
+  private final class Credentials extends CallCredentials {
+    private String sent = "";
+
+    @Override
+    public void applyRequestMetadata(RequestInfo request, Executor unused, MetadataApplier call) {
+      execute(() -> provide(this, call));
+    }
+  }
+
+  @Override
+  public <Q, A> ClientCall<Q, A> interceptCall(
+      MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+    Credentials credentials = new Credentials();
+    return new SimpleForwardingClientCall<>(
+        members.interceptCall(method, options.withCallCredentials(credentials), next)) {
+      @Override
+      public void start(Listener<A> listener, Metadata headers) {
+        super.start(checking(credentials, listener), headers);
+      }
+    };
+  }
+
+  private <A> ClientCall.Listener<A> checking(
+      Credentials credentials, ClientCall.Listener<A> listener) {
+    return new SimpleForwardingClientCallListener<>(listener) {
+      @Override
+      public void onClose(Status status, Metadata trailers) {
+        execute(() -> onAnswer(credentials.sent, status));
+        super.onClose(status, trailers);
+      }
+    };
+  }
+
+  /** For the next login, which needn't wait. */
+  void usePassword(String next) {
+    execute(
+        () -> {
+          password = next;
+          endPauses();
+        });
+  }
+
+  private void execute(Runnable task) {
+    var unused = members.after(Duration.ZERO, task);
+  }
+
+  private void provide(Credentials credentials, MetadataApplier call) {
+    if (!token.isEmpty()) {
+      Metadata headers = new Metadata();
+      headers.put(TOKEN, token);
+      credentials.sent = token;
+      call.apply(headers);
+    } else if (loggingIn || System.nanoTime() - nextLoginAt >= 0) {
+      waiting.put(call, credentials);
+      var unused = members.after(maxWait, () -> giveUp(call));
+      logIn();
+    } else {
+      fail(call, lastFailure);
+    }
+  }
+
+  private void giveUp(MetadataApplier call) {
+    if (waiting.remove(call) != null) {
+      fail(
+          call,
+          "no answer to the login of user \"%s\" yet; a busy etcd needs long to check a password"
+              .formatted(user));
+    }
+  }
+
+  /** gRPC replaces most other codes, and jetcd repeats some. */
+  private static void fail(MetadataApplier call, String why) {
+    call.fail(Status.UNKNOWN.withDescription(why).withCause(new IllegalStateException(why)));
+  }
+
+  private void logIn() {
+    if (loggingIn) {
+      return;
+    }
+    loggingIn = true;
+    var call = members.newRequest(AuthGrpc.getAuthenticateMethod(), CallOptions.DEFAULT, TIMEOUT);
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(AuthenticateResponse answer) {
+            token = answer.getToken();
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            onLogin(status);
+          }
+        },
+        new Metadata());
+    call.sendMessage(AuthenticateRequest.newBuilder().setName(user).setPassword(password).build());
+  }
+
+  private void onLogin(Status status) {
+    loggingIn = false;
+    lastFailure =
+        switch (status.getCode()) {
+          case OK -> "it has refused the token of the last login";
+          case DEADLINE_EXCEEDED ->
+              "no answer to the login within %d s".formatted(TIMEOUT.toSeconds());
+          default -> StoreException.rootMessage(status.asException());
+        };
+    pause =
+        Math.min(
+            pause, status.getCode() == Status.Code.UNAVAILABLE ? MAX_PAUSE_IN_OUTAGE : MAX_PAUSE);
+    nextLoginAt = System.nanoTime() + ThreadLocalRandom.current().nextLong(pause / 2, pause);
+    pause *= 2;
+    Map<MetadataApplier, Credentials> calls = new LinkedHashMap<>(waiting);
+    waiting.clear();
+    calls.forEach((call, credentials) -> provide(credentials, call));
+  }
+
+  /** jetcd repeats a request whose token has expired. */
+  private void onAnswer(String sent, Status status) {
+    if (sent.isEmpty() || !sent.equals(token)) {
+      return;
+    }
+    if (status.isOk()) {
+      endPauses();
+    } else if (Errors.isAlwaysSafeToRetry(status)) {
+      token = "";
+    }
+  }
+
+  private void endPauses() {
+    pause = FIRST_PAUSE;
+    nextLoginAt = System.nanoTime();
+  }
+}
