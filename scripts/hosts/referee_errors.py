@@ -21,6 +21,7 @@ AWAY = [
 OF_POOLS = [
     "The list isn't stored|Send (it|the list) again|hasn't reached this daemon yet|The leader doesn't know the pool",
     "doesn't answer about|haven't been released yet|This one joins when another leaves",
+    "The leader lacks a part of the pool|The leader hasn't taken over the pool",  # a large pool's three tables arrive one by one
 ]
 OF_REQUESTS = [*OF_POOLS, r"^status 0\b|No cluster leader|leadership lost|rpc error making call"]
 # Further refusals that pass, by the first word of a command or request.
