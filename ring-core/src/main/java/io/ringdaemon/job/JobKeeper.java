@@ -384,11 +384,11 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
         room.shortened(grown).stream()
             .map(it -> nextVersion(grown, it, floor(), state.votedEpoch()))
             .toList();
-    JobTable next = grown.withAll(shortened);
+    JobTable next = grown.withJobs(shortened);
     return new SharedTable.Outcome<>(
         result.toBuilder().setJob(next.job(job.getName())).build(),
         next,
-        JobTable.of(List.of(job)).withAll(shortened),
+        JobTable.of(List.of(job)).withJobs(shortened),
         Map.of());
   }
 

@@ -1,5 +1,6 @@
 package io.ringdaemon.job;
 
+import io.ringdaemon.kv.Difference;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobSkip;
@@ -8,15 +9,20 @@ import io.ringdaemon.table.internal.ValueStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
  * How many jobs the table takes, and how much history each keeps. In etcd and Consul all jobs are
  * one value of a limited size. There old runs are dropped first, and then new names are refused, so
- * that the existing jobs can go on. On the loop.
+ * that the existing jobs can go on.
+ *
+ * <p><b>Threading:</b> confined to the loop. It is asked at each change, so it only reads the jobs
+ * that differ from those of the last call.
  */
-record JobRoom(SharedTable<JobTable> shared) {
+final class JobRoom {
   static final int MAX_JOBS = 10_000;
 
   private static final int MAX_RUNS = 10;
@@ -30,8 +36,47 @@ record JobRoom(SharedTable<JobTable> shared) {
 
   private static final String DROPPED = "The reason was dropped, because the store was full.";
 
+  private final SharedTable<JobTable> shared;
+
+  /** The fields below describe this table. It stays empty unless the jobs are one value. */
+  private JobTable surveyed = JobTable.EMPTY;
+
+  private long secondRuns; // the bytes that the jobs with one run will need for another
+  private final Set<String> withOldRuns = new TreeSet<>();
+  private final Set<String> withDetails = new TreeSet<>();
+
+  JobRoom(SharedTable<JobTable> shared) {
+    this.shared = shared;
+  }
+
+  private void survey(JobTable table) {
+    if (shared.hasManyWriters()) {
+      Difference<JobTable> difference = surveyed.differenceTo(table);
+      Stream.concat(difference.entries().content().stream(), difference.dropped().stream())
+          .forEach(name -> onChange(surveyed.job(name), table.job(name)));
+      surveyed = table;
+    }
+  }
+
+  private void onChange(Job before, Job job) {
+    secondRuns += secondRun(job) - secondRun(before);
+    withOldRuns.remove(job.getName());
+    withDetails.remove(job.getName());
+    if (hasMoreThan(job, MIN_RUNS)) {
+      withOldRuns.add(job.getName());
+    }
+    if (!withoutDetails(job).equals(job)) {
+      withDetails.add(job.getName());
+    }
+  }
+
+  private static int secondRun(Job job) {
+    return job.getRunsCount() == 1 ? job.getRuns(0).getSerializedSize() : 0;
+  }
+
   /** Of the nearest limit. From 1 on, new names are refused. */
   double fullness(JobTable table) {
+    survey(table);
     return Math.max((double) count(table) / MAX_JOBS, ofStore(table));
   }
 
@@ -39,16 +84,8 @@ record JobRoom(SharedTable<JobTable> shared) {
     return table.entries().size() - table.tombstones();
   }
 
-  /** A job that has run only once counts with the room for its second run. */
+  /** For the surveyed table, or a shortened one. */
   private double ofStore(JobTable table) {
-    if (!shared.hasManyWriters()) {
-      return 0;
-    }
-    long secondRuns =
-        table.jobs().stream()
-            .filter(job -> job.getRunsCount() < MIN_RUNS)
-            .mapToLong(job -> job.getRuns(0).getSerializedSize())
-            .sum();
     return shared.fullness(table, secondRuns) / ValueStore.SHARE_FOR_GROWTH;
   }
 
@@ -59,7 +96,7 @@ record JobRoom(SharedTable<JobTable> shared) {
     if (count(table) >= MAX_JOBS) {
       return Optional.of("There are 10,000 jobs already." + remedy);
     }
-    return ofStore(table.withAll(shortened(table))) < 1
+    return ofStore(table.withJobs(shortened(table))) < 1
         ? Optional.empty()
         : Optional.of(
             "The store has no room for another job: %d jobs fill its largest value."
@@ -69,20 +106,22 @@ record JobRoom(SharedTable<JobTable> shared) {
 
   /** The jobs that must give up some history so that the table fits the store, without it. */
   List<Job> shortened(JobTable table) {
+    survey(table);
     List<Job> jobs = List.of();
     for (int runs : List.of(MAX_RUNS / 2, MIN_RUNS)) {
-      if (ofStore(table.withAll(jobs)) <= CROWDED) {
+      if (ofStore(table.withJobs(jobs)) <= CROWDED) {
         return jobs;
       }
-      jobs = changed(table, job -> withRuns(job, runs));
+      jobs = changed(withOldRuns, job -> withRuns(job, runs));
     }
-    return shared.fullness(table.withAll(jobs), 0) <= LAST_RESORT
+    return shared.fullness(table.withJobs(jobs), 0) <= LAST_RESORT
         ? jobs
-        : changed(table, job -> withoutDetails(withRuns(job, MIN_RUNS)));
+        : changed(withDetails, JobRoom::withoutDetails);
   }
 
-  private static List<Job> changed(JobTable table, UnaryOperator<Job> change) {
-    return table.jobs().stream()
+  private List<Job> changed(Set<String> names, UnaryOperator<Job> change) {
+    return names.stream()
+        .map(surveyed::job)
         .flatMap(job -> Stream.of(change.apply(job)).filter(next -> !next.equals(job)))
         .toList();
   }
@@ -92,9 +131,13 @@ record JobRoom(SharedTable<JobTable> shared) {
     return withRuns(job, count(table) <= MAX_JOBS / MAX_RUNS ? MAX_RUNS : MIN_RUNS);
   }
 
+  private static boolean hasMoreThan(Job job, int runs) {
+    return job.getRunsCount() > runs || job.getSkipsCount() > runs / 2;
+  }
+
   /** Keeps the latest runs. Extra runs don't push out the one that has the job's due time. */
   private static Job withRuns(Job job, int limit) {
-    if (job.getRunsCount() <= limit && job.getSkipsCount() <= limit / 2) {
+    if (!hasMoreThan(job, limit)) {
       return job;
     }
     List<JobRun> kept = new ArrayList<>(job.getRunsList().stream().limit(limit).toList());
@@ -110,7 +153,8 @@ record JobRoom(SharedTable<JobTable> shared) {
   }
 
   /** One text for all reasons takes almost no room in a compressed value. */
-  private static Job withoutDetails(Job job) {
+  private static Job withoutDetails(Job whole) {
+    Job job = withRuns(whole, MIN_RUNS);
     Job.Builder next =
         job.toBuilder()
             .clearSkips()

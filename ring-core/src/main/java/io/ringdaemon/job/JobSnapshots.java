@@ -131,7 +131,7 @@ record JobSnapshots(World world, NodeLife self, JobKeeper keeper)
     if (jobs.isEmpty()) {
       return table;
     }
-    JobTable next = table.withAll(jobs);
+    JobTable next = table.withJobs(jobs);
     // The jobs of several rings come together here. Beyond the usual limit, new names are refused
     // as in any full table.
     int limit = part.getSeveralRings() ? JobCodec.INSTANCE.maxEntries() : JobRoom.MAX_JOBS;

@@ -25,7 +25,7 @@ public final class JobTable extends EntryMap<JobEntry, JobTable> {
   }
 
   /** Replaces these jobs, whatever their versions. */
-  JobTable withAll(List<Job> jobs) {
+  JobTable withJobs(List<Job> jobs) {
     return jobs.isEmpty() ? this : after(new Difference<>(of(jobs), List.of()));
   }
 

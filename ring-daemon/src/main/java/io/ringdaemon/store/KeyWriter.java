@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Changes a key by compare-and-set. All waiting changes are applied to the last known value and
+ * Changes a key by compare-and-set. The waiting changes are applied to the last known value and
  * written together. If the key has changed meanwhile, the backend returns its new value, and the
  * changes are applied to that. So nodes never undo each other's writes, and a node with many
  * changes doesn't keep others from writing.
@@ -31,6 +31,12 @@ final class KeyWriter<V extends Mergeable<V>> {
   private static final Duration AFTER_CONFLICT = Duration.ofMillis(5);
   private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
   private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
+
+  /**
+   * Further changes wait for the next write, so that the loop goes on, and the known value is still
+   * current.
+   */
+  private static final long MAX_APPLY_TIME = Duration.ofMillis(50).toNanos();
 
   private final Link link;
   private final World world;
@@ -152,9 +158,11 @@ final class KeyWriter<V extends Mergeable<V>> {
     V current = value.view();
     V updated = current;
     Instant now = world.now();
+    long began = world.nanoTime();
     List<Change> written = new ArrayList<>();
     for (Change change : List.copyOf(waiting)) {
-      if (written.size() == maxChanges) {
+      if (written.size() == maxChanges
+          || (!written.isEmpty() && world.nanoTime() - began > MAX_APPLY_TIME)) {
         break;
       }
       if (change.done.isDone()) { // cancelled
