@@ -1,6 +1,5 @@
 package io.ringdaemon.table.internal;
 
-
 /** Keeps a table's copy out of use while it is too old to be merged. Confined to the loop. */
 public interface Holds {
   /**

@@ -1,6 +1,5 @@
 package io.ringdaemon.table.internal;
 
-
 /**
  * Remembers which history a table's copy belongs to, and keeps a copy that the cluster has left
  * behind. Confined to the loop.

@@ -1,6 +1,5 @@
 package io.ringdaemon.table.internal;
 
-
 /**
  * What a table's disk does for data that can't simply be restored or merged. Whatever it is asked
  * to keep is written before the next copy of the table, and is a warning until an operator removes

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.assembly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.FreePorts;
 import io.ringdaemon.LoopbackConfig;
 import io.ringdaemon.Safety;
 import io.ringdaemon.web.FakeService;
@@ -370,5 +371,40 @@ final class SharedClusterTest {
             () ->
                 assertThat(ask("admin", "GET /api/v1/health"))
                     .doesNotContain(" renamed", "dropped"));
+  }
+
+  @Test
+  void aWitnessTellsALimitedAccountThatThereIsNoLeader(@TempDir Path folder) throws Exception {
+    int port = FreePorts.one();
+    Daemon witness =
+        Startup.start(
+            LoopbackConfig.of(
+                folder,
+                "witness",
+                "server.auth_file=" + Files.writeString(folder.resolve("http.auth"), ACCOUNTS),
+                "memberlist.bind_port=" + port,
+                "rings.default.register=false",
+                "rings.default.leader_election.voters=['127.0.0.1:%d', '127.0.0.1:%d', '127.0.0.1:%d']"
+                    .formatted(port, FreePorts.one(), FreePorts.one())),
+            true);
+    try {
+      HttpRequest request =
+          HttpRequest.newBuilder(URI.create("http://" + witness.httpAddress() + "/api/v1/health"))
+              .timeout(Duration.ofMinutes(2))
+              .header("Authorization", "Bearer the-long-token-of-viewer")
+              .build();
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () ->
+                  witness.clusterTrouble().isEmpty()
+                      && !witness.ring("default").orElseThrow().voters().isEmpty());
+
+      assertThat(HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body())
+          .contains("sees no leader");
+    } finally {
+      witness.leave();
+      witness.awaitStop();
+    }
   }
 }

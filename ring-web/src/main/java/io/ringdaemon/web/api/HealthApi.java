@@ -83,11 +83,7 @@ final class HealthApi {
     boolean isLed =
         state.clusterTrouble().isEmpty()
             && now.rings().stream()
-                .filter(
-                    ring ->
-                        !ring.ring().options().isOfApplications()
-                            && ring.leadership().isPresent()
-                            && ring.phase().isPresent())
+                .filter(HealthApi::needsLeader)
                 .allMatch(ring -> ring.leader().isPresent());
     return isLed
         ? new Problem(
@@ -100,6 +96,15 @@ final class HealthApi {
             "This daemon sees no leader of its cluster.",
             "No job begins, and workers and leaders of applications stop when their leases end.",
             "If that lasts, tell the cluster's operators.");
+  }
+
+  /**
+   * A witness has no instance. Other rings that this node only observes may be another cluster's.
+   */
+  private static boolean needsLeader(RingStatus ring) {
+    return !ring.ring().options().isOfApplications()
+        && ring.leadership().isPresent()
+        && (ring.phase().isPresent() || !ring.voters().isEmpty());
   }
 
   /** The status of a ring: healthy, warning or critical. */
