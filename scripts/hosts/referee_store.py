@@ -60,7 +60,7 @@ class Store(ABC):
     def leader(self) -> Host | None: ...
 
     @abstractmethod
-    def keys(self) -> list[str]: ...
+    def list_keys(self) -> list[str]: ...
 
     @abstractmethod
     def edit(self, key: str, value: str | None) -> None:
@@ -150,7 +150,7 @@ class Etcd(Store):
         views = zip(self.members, self._status("member_id"), self._status("leader"), strict=True)
         return next((member for member, own, leading in views if own == leading), None)
 
-    def keys(self) -> list[str]:
+    def list_keys(self) -> list[str]:
         return self._etcdctl("get", "", "--from-key", "--keys-only").stdout.split()
 
     def edit(self, key: str, value: str | None) -> None:
@@ -260,7 +260,7 @@ class Consul(Store):
         address = self.members[0].ask("/v1/status/leader", port=8500)[1]
         return next((it for it in self.members if f'"{it.ip}:' in address), None)
 
-    def keys(self) -> list[str]:
+    def list_keys(self) -> list[str]:
         return self._consul("kv", "get", "-keys", "-separator=").stdout.split()
 
     def edit(self, key: str, value: str | None) -> None:

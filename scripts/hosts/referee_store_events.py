@@ -78,7 +78,7 @@ class StoreEvents(Events):
         cluster, store = self._cluster, self._store
         name = f"{BALLAST}-edited-{self._chance.randrange(1 << 30)}"
         cluster.run(self._victim(), "pool", name, "--count=1")
-        key = next(it for it in store.keys() if it.endswith("/pools/entries/" + name))
+        key = next(it for it in store.list_keys() if it.endswith("/pools/entries/" + name))
         cluster.pause(3)
         say(f"  edits {key}")
         store.edit(key, self._chance.choice([None, "oops"]))
@@ -90,7 +90,7 @@ class StoreEvents(Events):
 
         def silence() -> str:
             warnings = [it for host in cluster.hosts for it in warnings_in(host.get("/health")) if "writes back " + name in it["what"]]
-            is_stored = {key, key.split("/pools/")[0] + "/repaired"} <= set(store.keys())
+            is_stored = {key, key.split("/pools/")[0] + "/repaired"} <= set(store.list_keys())
             return "" if warnings and is_stored and store.end_warning(warnings[0]["action"]) else f"{key} isn't written back and reported"
 
         cluster.wait_out(silence)

@@ -50,7 +50,6 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link JobRoom}.
  */
 final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobResult> {
-
   private static final long SILENT = LeaseTimes.SILENT.toMillis();
   private static final long WITHOUT_LEASE = LeaseTimes.WITHOUT_LEASE.toMillis();
 

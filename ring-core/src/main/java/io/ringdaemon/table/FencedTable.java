@@ -54,7 +54,6 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // each chain ends in onFailure
 final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
-
   private static final Duration TICK = Duration.ofMillis(250);
   private static final long OFFER_INTERVAL = Duration.ofSeconds(1).toNanos();
 

@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Gives all calls to etcd the token of one shared login. By itself, jetcd logs in for each call
@@ -37,7 +36,7 @@ final class EtcdLogin implements ClientInterceptor {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private static final long FIRST_PAUSE = Duration.ofSeconds(1).toNanos();
+  private static final long FIRST_PAUSE = Duration.ofMillis(500).toNanos();
   private static final long MAX_PAUSE = Duration.ofSeconds(30).toNanos();
 
   /** After an outage, a daemon returns as soon with a password as without one. */
@@ -174,7 +173,7 @@ final class EtcdLogin implements ClientInterceptor {
     pause =
         Math.min(
             pause, status.getCode() == Status.Code.UNAVAILABLE ? MAX_PAUSE_IN_OUTAGE : MAX_PAUSE);
-    nextLoginAt = System.nanoTime() + ThreadLocalRandom.current().nextLong(pause / 2, pause);
+    nextLoginAt = System.nanoTime() + pause; // the retries that ask for it have jitter
     pause *= 2;
     Map<MetadataApplier, Credentials> calls = new LinkedHashMap<>(waiting);
     waiting.clear();
