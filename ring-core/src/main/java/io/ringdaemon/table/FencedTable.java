@@ -116,6 +116,10 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
       this.termId = termId;
       this.position = position;
     }
+
+    private TableKeys.Snapshot<V> snapshot() {
+      return new TableKeys.Snapshot<>(position.head(), stored);
+    }
   }
 
   private final class Transactions implements Batches.Writer<V> {
@@ -132,8 +136,12 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
 
     @Override
     public void store(Batches.Batch<V> batch) {
-      Objects.requireNonNull(term).audit.onWrite(batch);
-      write(Objects.requireNonNull(progress()), batch);
+      Progress progress = Objects.requireNonNull(progress());
+      V next = batches.table().orElseThrow();
+      Objects.requireNonNull(term)
+          .audit
+          .beforeWrite(batch.ids(), progress.snapshot(), world.nanoTime())
+          .thenRun(() -> write(progress, batch, next));
     }
   }
 
@@ -193,8 +201,10 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
     return batches.applyTo(id, rule);
   }
 
-  private void write(Progress progress, Batches.Batch<V> batch) {
-    V next = batches.table().orElseThrow();
+  private void write(Progress progress, Batches.Batch<V> batch, V next) {
+    if (!serves(progress)) {
+      return;
+    }
     List<String> ids = List.copyOf(batch.ids());
     keys.write(progress.termId, progress.position, progress.stored, next, ids, copy::advance)
         .whenComplete(
@@ -429,7 +439,7 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
     if (term != null && progress != null) {
       purge(progress, now);
       if (progress.position.head().term() == progress.termId) {
-        term.audit.tick(new TableKeys.Snapshot<>(progress.position.head(), progress.stored), now);
+        term.audit.tick(progress.snapshot(), now);
       }
     }
     if (storeIsBehind || batches.hasFailedLately() || watched != null || isStarting()) {

@@ -17,12 +17,15 @@ import java.util.function.Consumer;
  * Finds the entries of a {@link FencedTable} that somebody has deleted, changed or added in etcd or
  * Consul, during one term. It reports them, and has them written again.
  *
- * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> one request at a time. The values are
+ * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> two requests at a time. All values are
  * only read if a key has been written since the last check.
  */
 final class TableAudit<V extends EntryMap<?, V>> {
   /** A change of leader can double the wait, which then is still under a minute. */
   private static final long INTERVAL = Duration.ofSeconds(20).toNanos();
+
+  /** An entry that changes all the time is read before only one write in this time. */
+  private static final long RECENT = Duration.ofSeconds(1).toNanos();
 
   private static final int MAX_NAMES = 3;
 
@@ -33,6 +36,9 @@ final class TableAudit<V extends EntryMap<?, V>> {
   /** The entries that the leader has written during the check. They may differ. */
   private final Set<String> written = new HashSet<>();
 
+  private final Set<String> reported = new HashSet<>(); // and not written yet
+  private final Set<String> recent = new HashSet<>(); // read before a write
+  private long recentSince;
   private OptionalLong checkedStamp = OptionalLong.empty();
   private long dueAt;
   private boolean checking;
@@ -43,6 +49,7 @@ final class TableAudit<V extends EntryMap<?, V>> {
     this.batches = batches;
     this.report = report;
     this.dueAt = now + INTERVAL;
+    this.recentSince = now;
   }
 
   /** This node or a peer has found something wrong. */
@@ -50,10 +57,33 @@ final class TableAudit<V extends EntryMap<?, V>> {
     dueAt = now;
   }
 
-  void onWrite(Batches.Batch<V> batch) {
+  /**
+   * Reports the damaged entries that a batch is about to overwrite, which no later check would
+   * find. Never fails.
+   */
+  CompletionStage<Void> beforeWrite(Set<String> ids, Snapshot<V> stored, long now) {
     if (checking) {
-      written.addAll(batch.ids());
+      written.addAll(ids);
     }
+    if (now - recentSince >= RECENT) {
+      recent.clear();
+      recentSince = now;
+    }
+    List<String> due =
+        ids.stream()
+            .filter(
+                id ->
+                    stored.table().entry(id).isPresent()
+                        && !recent.contains(id)
+                        && !reported.contains(id))
+            .toList();
+    recent.addAll(due);
+    reported.removeAll(ids);
+    return due.isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : keys.differing(stored, due)
+            .exceptionally(theWriteShowsIt -> List.of())
+            .thenAccept(this::report);
   }
 
   /** {@code stored}: the table after the last stored batch of this term. */
@@ -63,7 +93,7 @@ final class TableAudit<V extends EntryMap<?, V>> {
     }
     dueAt = now + INTERVAL;
     checking = true;
-    batches.sent().ifPresent(this::onWrite);
+    batches.sent().ifPresent(batch -> written.addAll(batch.ids()));
     var unused =
         keys.stamp()
             .thenCompose(stamp -> check(stamp, stored))
@@ -92,12 +122,19 @@ final class TableAudit<V extends EntryMap<?, V>> {
 
   private void repair(List<String> ids) {
     if (!stopped && !ids.isEmpty()) {
+      report(ids);
+      reported.addAll(ids);
+      batches.rewrite(ids);
+    }
+  }
+
+  private void report(List<String> ids) {
+    if (!ids.isEmpty()) {
       String more = ids.size() > MAX_NAMES ? " and %d more".formatted(ids.size() - MAX_NAMES) : "";
       report.accept(
           "the leader writes back "
               + String.join(", ", ids.stream().limit(MAX_NAMES).toList())
               + more);
-      batches.rewrite(ids);
     }
   }
 

@@ -143,7 +143,12 @@ final class TableKeys<V extends EntryMap<?, V>> {
    * in the current term. Fails if it has gone back since, or another term has begun.
    */
   CompletionStage<List<String>> differing(Snapshot<V> expected) {
-    return allIds(expected.table).thenCompose(ids -> compare(ids, expected, new ArrayList<>()));
+    return allIds(expected.table).thenCompose(ids -> differing(expected, ids));
+  }
+
+  /** The same for these entries only. */
+  CompletionStage<List<String>> differing(Snapshot<V> expected, List<String> ids) {
+    return compare(ids, expected, new ArrayList<>());
   }
 
   private CompletionStage<List<String>> compare(

@@ -148,10 +148,8 @@ final class StoreStories {
 
     assertThat(pool.working()).containsExactlyInAnyOrderElementsOf(Pool.numbers(9));
     assertThat(store.snapshot().get(key).bytes()).hasSizeGreaterThan(1);
-    // A new leader may overwrite the entry before anybody has read it.
-    assertThat(store.damages)
-        .hasSizeBetween(losesDisk ? 0 : 1, 2)
-        .allMatch(it -> it.contains("writes back"));
+
+    assertThat(store.damages).hasSizeBetween(1, 2).allMatch(it -> it.contains("writes back"));
     assertThat(store.restores).isEmpty();
   }
 
