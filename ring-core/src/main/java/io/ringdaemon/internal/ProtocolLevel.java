@@ -4,6 +4,10 @@ package io.ringdaemon.internal;
  * What a daemon understands of its peers' messages and data. Each level includes all before it. A
  * daemon announces its level in each of its instances, and others use an addition only if the
  * daemons that it concerns support it. The numbers are part of a format (docs/dev/formats.md).
+ *
+ * <p>A release adds at most one level. Where only the answer to a message depends on its sender, a
+ * flag in that message says so: {@code takes_deltas}, {@code takes_lease_cut}, {@code
+ * takes_outline} and {@code reads_pieces}.
  */
 public enum ProtocolLevel {
   /** Rings, and the election of a daemon. */
