@@ -203,7 +203,8 @@ class Etcd(Store):
 class Consul(Store):
     """Each daemon talks to an agent on its own host, as docs/stores.md advises, and has only the rights that it names."""
 
-    full_warning = r"(?s)full.*disk|disk.*full"
+    # A server that can't write gives up the lead. If all do, no client is told why, so "status" can only name Consul.
+    full_warning = r"in\s+Consul\s+at"
 
     def __init__(self) -> None:
         super().__init__()
@@ -284,7 +285,8 @@ class Consul(Store):
         def refuses(size: int) -> bool:
             for member in self.members:
                 member.fill_disk()
-            return "no space left" in self._consul("kv", "put", "ballast", "-", typed="x" * size, check=False).stderr
+            error = self._consul("kv", "put", "ballast", "-", typed="x" * size, check=False).stderr
+            return bool(re.search("no space left|No cluster leader|rpc error making call: rpc error", error))
 
         for size in (500_000, 30_000, 2_000):
             until("Consul is full", partial(refuses, size), pause=0)
