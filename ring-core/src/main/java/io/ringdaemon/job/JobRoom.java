@@ -104,7 +104,7 @@ final class JobRoom {
                 + remedy);
   }
 
-  /** The jobs that must give up some history so that the table fits the store, without it. */
+  /** Shorter versions of the jobs that must drop history so that the table fits the store. */
   List<Job> shortened(JobTable table) {
     survey(table);
     List<Job> jobs = List.of();

@@ -141,7 +141,8 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
       Objects.requireNonNull(term)
           .audit
           .beforeWrite(batch.ids(), progress.snapshot(), world.nanoTime())
-          .thenRun(() -> write(progress, batch, next));
+          // As a task of the loop, which logs an exception. A stage would hide it.
+          .thenRun(() -> world.loop().execute(() -> write(progress, batch, next)));
     }
   }
 

@@ -179,7 +179,7 @@ public interface SharedTable<V> {
    * Whether nodes merge entries into their own copies. Otherwise these only follow etcd or Consul.
    */
   default boolean isGossiped() {
-    throw new UnsupportedOperationException();
+    throw unsupported();
   }
 
   /**
@@ -187,7 +187,7 @@ public interface SharedTable<V> {
    * can end a lock before its holder knows.
    */
   default Duration leaderOverlap() {
-    throw new UnsupportedOperationException();
+    throw unsupported();
   }
 
   /**
@@ -196,7 +196,7 @@ public interface SharedTable<V> {
    * been dated by a clock that was ahead.
    */
   default long lostUntil() {
-    throw new UnsupportedOperationException();
+    throw unsupported();
   }
 
   /**
@@ -205,7 +205,7 @@ public interface SharedTable<V> {
    * etcd or Consul.
    */
   default double fullness(V table, long moreBytes) {
-    throw new UnsupportedOperationException();
+    throw unsupported();
   }
 
   /**
@@ -213,7 +213,7 @@ public interface SharedTable<V> {
    * and encodes the table.
    */
   default Optional<String> tooLarge(V table, double share) {
-    throw new UnsupportedOperationException();
+    throw unsupported();
   }
 
   /**
@@ -221,7 +221,7 @@ public interface SharedTable<V> {
    * With voters or a store, they are there already.
    */
   default CompletionStage<Void> sync() {
-    throw new UnsupportedOperationException();
+    throw unsupported();
   }
 
   /**
@@ -232,11 +232,16 @@ public interface SharedTable<V> {
    * @param pending all that are being made again; may be empty
    */
   default void reportUndoneEdits(String lost, String pending) {
-    throw new UnsupportedOperationException();
+    throw unsupported();
   }
 
   /** Must be called several times a second while the table is in use. */
   void tick();
 
   void stop();
+
+  private UnsupportedOperationException unsupported() {
+    return new UnsupportedOperationException(
+        getClass().getName() + " doesn't implement this method of SharedTable");
+  }
 }
