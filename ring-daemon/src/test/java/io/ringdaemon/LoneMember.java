@@ -60,7 +60,8 @@ public final class LoneMember {
     return member;
   }
 
-  private static final class Epochs implements EpochStore {
+  /** In memory. */
+  public static final class Epochs implements EpochStore {
     private OptionalLong kept = OptionalLong.empty();
 
     @Override

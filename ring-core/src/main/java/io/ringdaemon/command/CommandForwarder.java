@@ -41,6 +41,14 @@ public final class CommandForwarder<C extends Command, T>
      */
     Optional<Instance> writer(C command, long epoch);
 
+    /**
+     * Whether each node executes its own commands for now, because a store keeps their changes
+     * apart.
+     */
+    default boolean runsOnAnyNode() {
+      return false;
+    }
+
     /** Executes the command. Fails only if the store does. */
     CompletionStage<Result<T>> execute(Request<C> request);
 

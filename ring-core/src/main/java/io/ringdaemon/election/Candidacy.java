@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,8 @@ final class Candidacy {
   static final Duration PROBE_TIMEOUT = Duration.ofMillis(400);
 
   static final Duration FIRST_CLAIM_DELAY = Duration.ofMillis(500);
+
+  private static final Duration ASK_AGAIN = Duration.ofSeconds(2);
 
   /** After this many refusals in a row the node abstains and reports the reason. */
   private static final int MAX_LOCK_FAILURES = 3;
@@ -101,6 +104,9 @@ final class Candidacy {
     /** Write the abstention. One with a duration of zero withdraws the previous one. */
     record Abstain(Abstention abstention) implements Directive {}
 
+    /** Ask the holder of this claim to step down. */
+    record AskToResign(Claim held) implements Directive {}
+
     /** Add an event to the journal. */
     record Report(String kind, String text) implements Directive {}
   }
@@ -118,6 +124,7 @@ final class Candidacy {
   private boolean lockRequested; // held or waited for; released in WATCHING
   private @Nullable Long outdatedSince; // in LEADING: since when another node knows a higher epoch
   private long lastRelease;
+  private long lastAskedToResign;
   private int lockFailures; // in a row
 
   /**
@@ -133,6 +140,7 @@ final class Candidacy {
     this.monitor = new LeaderMonitor(eligibility);
     this.detector = new DisruptionDetector(view.nanoTime(), view.wall(), patience);
     this.lastRelease = view.nanoTime();
+    this.lastAskedToResign = view.nanoTime();
   }
 
   /** The claim under which this node leads, as far as it knows. */
@@ -148,6 +156,14 @@ final class Candidacy {
   /** The wall clock at the last tick. */
   Instant lastWall() {
     return detector.lastWall();
+  }
+
+  boolean skips(String id) {
+    return eligibility.skips(id);
+  }
+
+  void bar(Predicate<Instance> unfit) {
+    eligibility.bar(unfit);
   }
 
   boolean isMine(Claim claim) {
@@ -232,8 +248,21 @@ final class Candidacy {
       }
       monitor.lockToCheck(view).map(Directive.CheckLock::new).ifPresent(outbox::add);
     }
+    replaceBarredHolder(view);
     eligibility.toWrite(view, !stopped).map(Directive.Abstain::new).ifPresent(outbox::add);
     return directives();
+  }
+
+  /** Also while this node waits for the lock, which the barred one may have won. */
+  private void replaceBarredHolder(ElectionView view) {
+    Optional<Claim> held =
+        view.held().filter(claim -> view.holder(claim).filter(eligibility::isBarred).isPresent());
+    if (held.isPresent()
+        && view.nanoTime() - lastAskedToResign >= ASK_AGAIN.toNanos()
+        && isChosen(view)) {
+      lastAskedToResign = view.nanoTime();
+      outbox.add(new Directive.AskToResign(held.get()));
+    }
   }
 
   /**

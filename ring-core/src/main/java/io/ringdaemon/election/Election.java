@@ -25,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -265,6 +266,22 @@ public final class Election {
     }
   }
 
+  /**
+   * Leaves the lead of a ring in etcd or Consul to no {@code unfit} instance. One that takes it all
+   * the same is asked to resign. This is no stable API.
+   */
+  public void bar(Predicate<Instance> unfit) {
+    candidacy.bar(unfit);
+  }
+
+  /**
+   * Whether an instance has failed to hold the store's lock, and hasn't written since. This is no
+   * stable API.
+   */
+  public boolean skips(String instanceId) {
+    return candidacy.skips(instanceId);
+  }
+
   /** Merges a leader record from another node. */
   public CompletionStage<LeaderRecord> merge(LeaderRecord record) {
     return store.cas(key, held -> held.merge(record).value());
@@ -429,6 +446,8 @@ public final class Election {
     } else if (directive instanceof Directive.Abstain abstain) {
       var unused =
           store.cas(key, held -> held.withAbstention(config.instanceId(), abstain.abstention()));
+    } else if (directive instanceof Directive.AskToResign ask) {
+      var unused = resign(ask.held().instanceId(), ask.held().epoch());
     } else if (directive instanceof Directive.AcquireLock step) {
       acquire(step.step());
     } else if (directive instanceof Directive.CheckLock check && lock != null) {

@@ -2,6 +2,7 @@ package io.ringdaemon.election;
 
 import io.ringdaemon.election.LeaderRecord.Abstention;
 import io.ringdaemon.election.LeaderRecord.Claim;
+import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Instance;
@@ -82,13 +83,14 @@ final class Eligibility {
 
   /**
    * Instances that should hold the lock but don't, and their last heartbeat. They are skipped until
-   * a newer heartbeat arrives.
+   * they write a newer one themselves.
    */
-  private final Map<String, Long> skipped = new HashMap<>();
+  private final Map<String, InstanceDesc> skipped = new HashMap<>();
 
   /** Exactly the abstentions of the leader record. */
   private final Map<String, Received> abstentions = new HashMap<>();
 
+  private Predicate<Instance> barred = any -> false;
   private boolean heartbeatRefused;
   private boolean abstains; // for a reason that others can't see
   private long lastAbstention; // written by this node, or its withdrawal
@@ -120,8 +122,8 @@ final class Eligibility {
         skipped.remove(id);
         continue;
       }
-      Long lastHeartbeat = skipped.get(id);
-      if (lastHeartbeat != null && instance.desc().timestamp() > lastHeartbeat) {
+      InstanceDesc lastHeartbeat = skipped.get(id);
+      if (lastHeartbeat != null && instance.desc().isOwnWriteAfter(lastHeartbeat)) {
         skipped.remove(id);
         putOnProbation(id, PROBATION, view.nanoTime());
       }
@@ -189,7 +191,20 @@ final class Eligibility {
 
   /** Skips an instance until its next heartbeat, and then puts it on probation. */
   void skip(Instance instance) {
-    skipped.put(instance.id(), instance.desc().timestamp());
+    skipped.put(instance.id(), instance.desc());
+  }
+
+  boolean skips(String id) {
+    return skipped.containsKey(id);
+  }
+
+  /** See {@link Election#bar}. */
+  void bar(Predicate<Instance> unfit) {
+    barred = unfit;
+  }
+
+  boolean isBarred(Instance instance) {
+    return barred.test(instance);
   }
 
   boolean onProbation(String id, long nanoTime) {
@@ -231,11 +246,12 @@ final class Eligibility {
     Predicate<Instance> eligible =
         instance ->
             (!view.voted() || ElectionView.asksVoters(instance))
+                && !isBarred(instance)
                 && abstention(instance.id(), view).isEmpty()
                 && !onProbation(instance.id(), view.nanoTime());
     return electorate(view).hasSuspects() || electorate.hasAny(eligible)
         ? eligible
-        : instance -> isLastResort(instance.id(), view);
+        : instance -> !isBarred(instance) && isLastResort(instance.id(), view);
   }
 
   private boolean isLastResort(String id, ElectionView view) {
@@ -306,7 +322,8 @@ final class Eligibility {
   /** Who should be the caretaker if nobody may lead, among the instances that are {@code able}. */
   private Optional<Instance> caretaker(ElectionView view, Predicate<Instance> able) {
     Predicate<Instance> ready =
-        able.and(it -> !view.voted() || ElectionView.asksVoters(it))
+        able.and(barred.negate())
+            .and(it -> !view.voted() || ElectionView.asksVoters(it))
             .and(it -> it.state() == InstanceState.ACTIVE || waitsForCheck(it, view));
     Predicate<Instance> trusted =
         it -> abstention(it.id(), view).isEmpty() && !isDistrusted(it.id(), view.nanoTime());

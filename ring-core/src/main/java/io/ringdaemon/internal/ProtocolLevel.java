@@ -44,7 +44,10 @@ public enum ProtocolLevel {
   CRASHED_ELECTIONS(14),
 
   /** A leader saves and restores snapshots. */
-  SNAPSHOTS(15);
+  SNAPSHOTS(15),
+
+  /** In etcd and Consul, a leader keeps the jobs as entries once their value is sealed. */
+  JOB_ENTRIES(16);
 
   private final long number;
 

@@ -23,6 +23,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.VersionNumbers;
+import io.ringdaemon.table.internal.Movable;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -53,6 +54,9 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   private static final long SILENT = LeaseTimes.SILENT.toMillis();
   private static final long WITHOUT_LEASE = LeaseTimes.WITHOUT_LEASE.toMillis();
 
+  /** How long an answer waits until this node has read its change from etcd or Consul. */
+  private static final Duration MAX_READ_WAIT = Duration.ofMillis(500);
+
   private final World world;
   private final KvStore store;
   private final Key<JobTable> key;
@@ -61,6 +65,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   private final LeaderClocks clocks;
   private final SharedTable<JobTable> shared;
   private final JobRoom room;
+  private final JobMove move;
   private final long started;
   private final RunTimers timers = new RunTimers();
 
@@ -71,7 +76,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   private final Contests contests = new Contests();
   private final VersionNumbers versions = new VersionNumbers(JobRoom.MAX_JOBS);
   private JobTable surveyed = JobTable.EMPTY;
-  private long highestVersion; // in that table
+  private long highestVersion; // up to that table
   private boolean awake;
   private boolean sweeping;
   private boolean stopped;
@@ -95,14 +100,43 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
             node -> node.equals(self.name()) ? OptionalLong.of(0) : member.clockAhead(node),
             this::otherNodes);
     this.started = millis();
+    this.move = new JobMove(member);
     var context =
         new SharedTable.Context(
             world, store, self, member::ring, member::decider, member.majority());
     this.shared = SharedTable.open(context, courier, "jobs", key, disk, new TableOwner());
     this.room = new JobRoom(shared);
+    member
+        .election()
+        .ifPresent(it -> it.bar(instance -> shared.isSealed() && JobMove.needsValue(instance)));
   }
 
-  private final class TableOwner implements SharedTable.Owner<JobTable> {
+  private final class TableOwner implements SharedTable.Owner<JobTable>, Movable<JobTable> {
+    @Override
+    public String entriesKey() {
+      return member.config().key() + "/" + JobMember.ENTRIES;
+    }
+
+    @Override
+    public boolean wantsEntries() {
+      return move.isWanted();
+    }
+
+    @Override
+    public JobTable reconciled(JobTable entries, JobTable value) {
+      return JobMove.reconciled(entries, value);
+    }
+
+    @Override
+    public Duration longestLease(JobTable table) {
+      return Duration.ofMillis(
+          table.jobs().stream()
+              .filter(JobRules::isService)
+              .mapToLong(job -> RunKind.of(job).timeout())
+              .max()
+              .orElse(0));
+    }
+
     @Override
     public void onTakeover(Duration leaseAge) {
       timers.onTakeover(running(), leaseAge, millis());
@@ -111,6 +145,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     @Override
     public void onLeading() {
       timers.countAnew();
+      timers.awaitFormerLeader(millis() + shared.leaderOverlap().toMillis());
       renewed.clear();
     }
 
@@ -143,7 +178,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   }
 
   /** Whether each renewal is a write to etcd or Consul, which all nodes see. */
-  boolean inStore() {
+  boolean isOneValue() {
     return shared.hasManyWriters();
   }
 
@@ -152,7 +187,9 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     return shared.limitedTo().isPresent();
   }
 
-  /** The time since a run was renewed. Known on the leader, and on all nodes {@link #inStore}. */
+  /**
+   * The time since a run was renewed. Known on the leader, and on all nodes {@link #isOneValue}.
+   */
   long silence(Job job) {
     return timers.silence(job, millis());
   }
@@ -160,6 +197,11 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   /** For how long this node has seen the run marked as not renewed; 0 without a mark. */
   long sinceMark(Job job) {
     return timers.sinceMark(job, millis()).orElse(0);
+  }
+
+  @Override
+  public boolean runsOnAnyNode() {
+    return isOneValue();
   }
 
   @Override
@@ -178,7 +220,22 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
         JobTable.of(
             result.effect().map(JobResult::getJob).filter(job -> job.getIndex() > 0).stream()
                 .toList());
-    return store.cas(key, held -> held.merge(entries).value());
+    if (shared.isGossiped()) {
+      return store.cas(key, held -> held.merge(entries).value());
+    }
+    // A holder's lease must not wait for the store. Other clients may look at their change next.
+    boolean isUrgent =
+        List.of(Verb.RENEW, Verb.PING).contains(request.command().request().getVerb());
+    return isUrgent || store.get(key).only(entries.content()).merge(entries).change().isEmpty()
+        ? CompletableFuture.completedFuture("")
+        : readLatest();
+  }
+
+  private CompletionStage<Void> readLatest() {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    var timeout = world.loop().after(MAX_READ_WAIT, () -> done.complete(null));
+    var unused = store.latest(key).whenComplete((table, failure) -> done.complete(null));
+    return done.thenRun(timeout::cancel);
   }
 
   @Override
@@ -188,6 +245,9 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     Optional<String> obstacle = obstacle();
     if (asked.getVerb() == Verb.PING && obstacle.isPresent()) {
       return CompletableFuture.completedFuture(Result.refused("", obstacle.get()));
+    }
+    if (asked.getVerb() == Verb.FOLD) {
+      return move.fold(shared, asked).thenApply(result -> Result.done("", result));
     }
     if (JobEdits.isEdit(asked) && stampsEdits()) {
       // This node may be the only one that has the edit.
@@ -264,20 +324,21 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
    * highest of all jobs, so that the first change after a restore also lifts those of nodes that
    * didn't notice the restore.
    */
-  @SuppressWarnings("ReferenceEquality") // tables are immutable, and slow to compare
   long floor() {
-    if (!inStore()) {
+    if (shared.isGossiped()) {
       return 0;
     }
     long limit = DateLimit.millis(world.now());
-    if (surveyed != store.get(key) || highestVersion >= limit) {
-      surveyed = store.get(key);
-      highestVersion =
-          surveyed.entries().stream()
-              .mapToLong(entry -> entry.job().getIndex())
-              .filter(index -> index < limit)
-              .reduce(0, Math::max);
+    if (highestVersion >= limit) { // this node's clock was set back
+      surveyed = JobTable.EMPTY;
+      highestVersion = 0;
     }
+    highestVersion =
+        surveyed.differenceTo(store.get(key)).entries().entries().stream()
+            .mapToLong(entry -> entry.job().getIndex())
+            .filter(index -> index < limit)
+            .reduce(highestVersion, Math::max);
+    surveyed = store.get(key);
     return Math.max(highestVersion, shared.lostUntil());
   }
 
@@ -292,9 +353,9 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   }
 
   /**
-   * In etcd and Consul each renewal is stored, because other nodes see it only as a new version. In
-   * gossip a leader stores only the first renewal that it gets. That version replaces a mark that
-   * an earlier leader may have sent to only some nodes.
+   * With many writers each renewal is stored, because other nodes see it only as a new version. A
+   * leader stores only the first renewal that it gets. That version replaces a mark that an earlier
+   * leader may have sent to only some nodes.
    */
   private boolean mustStoreRenewal(Job job) {
     return shared.hasManyWriters() || (JobRules.hasLease(job) && renewed.add(job.getName()));
@@ -426,7 +487,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
         versions.next(
             job.getName(), Math.max(before.getIndex(), floor), world.now().toEpochMilli());
     // What a store's restore has lost is only known by its timestamps.
-    long timestamp = inStore() ? version / 1_000 : world.now().getEpochSecond();
+    long timestamp = isOneValue() ? version / 1_000 : world.now().getEpochSecond();
     return JobRoom.withUsualHistory(table, job).toBuilder()
         .setTerm(Math.max(term, before.getTerm()))
         .setIndex(version)

@@ -17,6 +17,7 @@ import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobResult.Decision;
 import io.ringdaemon.proto.SnapshotRequest;
 import io.ringdaemon.proto.SnapshotResult;
+import io.ringdaemon.ring.Instance;
 import io.ringdaemon.snapshot.internal.SnapshotPort;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.internal.UndoneEdits;
@@ -46,6 +47,9 @@ import org.jspecify.annotations.Nullable;
  * one entry for each run on this host, and {@link #MAX_GIVEN_BACK} turns that were given back.
  */
 public final class JobMember {
+  /** The name of the jobs as entries in etcd or Consul, in keys and files. */
+  public static final String ENTRIES = "job-table";
+
   private static final Duration POLL = Duration.ofMillis(250);
   private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
 
@@ -122,7 +126,7 @@ public final class JobMember {
               table = value;
               fullness = keeper.room().fullness(value);
               // Voters get the empty table before the first job, so that a lost disk shows.
-              if (!value.entries().isEmpty() || member.majority().isPresent()) {
+              if (!value.entries().isEmpty() || member.majority().isPresent() || hasMoved()) {
                 keeper.wake();
               }
               if (!value.entries().isEmpty() && !watching) {
@@ -165,6 +169,22 @@ public final class JobMember {
   /** How much of its nearest limit the table takes; 1 if it is full. Any thread. */
   public double fullness() {
     return fullness;
+  }
+
+  /** Whether the jobs have moved to entries in etcd or Consul. Any thread. */
+  public boolean hasMoved() {
+    return keeper.shared().isSealed();
+  }
+
+  /**
+   * The running instances whose daemons can't use the jobs since they {@link #hasMoved have moved}.
+   * Any thread.
+   */
+  public List<String> leftOut() {
+    return member.ring().instances().stream()
+        .filter(one -> hasMoved() && !one.health().down() && JobMove.needsValue(one))
+        .map(Instance::id)
+        .toList();
   }
 
   /** The time by the clock that dated a job, in Unix milliseconds. Any thread. */
@@ -210,8 +230,9 @@ public final class JobMember {
     }
     world.loop().after(WATCH_INTERVAL, this::watchServices);
     List<Job> services = keeper.running().stream().filter(JobRules::isService).toList();
-    // In a store every node sees each renewal, and needn't ask.
-    contact.watch(services.stream().filter(any -> !keeper.inStore()).map(Job::getName).findFirst());
+    // In one value every node sees each renewal, and needn't ask.
+    contact.watch(
+        services.stream().filter(any -> !keeper.isOneValue()).map(Job::getName).findFirst());
     long epoch = member.decider().map(Leadership::epoch).orElse(0L);
     if (epoch != heardEpoch || services.stream().anyMatch(this::isUnheard)) {
       heardEpoch = epoch;
@@ -231,7 +252,9 @@ public final class JobMember {
    */
   private boolean isUnheard(Job job) {
     long silence =
-        keeper.inStore() ? keeper.silence(job) : Math.max(contact.silence(), keeper.sinceMark(job));
+        keeper.isOneValue()
+            ? keeper.silence(job)
+            : Math.max(contact.silence(), keeper.sinceMark(job));
     return silence > RunKind.of(job).timeout() + TIME_TO_RECORD;
   }
 
@@ -240,7 +263,7 @@ public final class JobMember {
    * seconds to notice a run that nobody renews. It then marks the run, and later ends it.
    */
   private boolean awaitsNewLeader(Job job) {
-    return !keeper.inStore()
+    return !keeper.isOneValue()
         && (job.getRuns(0).getSilent()
             || millis() - heardSince < LeaseTimes.SILENT.toMillis() + TIME_TO_RECORD);
   }
@@ -359,7 +382,7 @@ public final class JobMember {
 
   private JobResult renew(LocalRun run) {
     long now = millis();
-    run.onRenewal(keeper.inStore(), now)
+    run.onRenewal(keeper.isOneValue(), now)
         .ifPresent(renewal -> send(renewal).thenAccept(answer -> run.onAnswer(answer, now)));
     return run.answer(member.drained(), now);
   }

@@ -15,9 +15,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * How many jobs the table takes, and how much history each keeps. In etcd and Consul all jobs are
- * one value of a limited size. There old runs are dropped first, and then new names are refused, so
- * that the existing jobs can go on.
+ * How many jobs the table takes, and how much history each keeps. In etcd and Consul all jobs may
+ * be one value of a limited size. There old runs are dropped first, and then new names are refused,
+ * so that the existing jobs can go on.
  *
  * <p><b>Threading:</b> confined to the loop. It is asked at each change, so it only reads the jobs
  * that differ from those of the last call.
@@ -36,6 +36,12 @@ final class JobRoom {
 
   private static final String DROPPED = "The reason was dropped, because the store was full.";
 
+  /** What a table may drop to fit into one value, from the least to the most. */
+  static final List<UnaryOperator<JobTable>> SHORTER_FORMS =
+      List.of(
+          table -> JobTable.of(table.jobs().stream().map(job -> withRuns(job, MIN_RUNS)).toList()),
+          table -> JobTable.of(table.jobs().stream().map(JobRoom::withoutDetails).toList()));
+
   private final SharedTable<JobTable> shared;
 
   /** The fields below describe this table. It stays empty unless the jobs are one value. */
@@ -49,13 +55,12 @@ final class JobRoom {
     this.shared = shared;
   }
 
-  private void survey(JobTable table) {
-    if (shared.hasManyWriters()) {
-      Difference<JobTable> difference = surveyed.differenceTo(table);
-      Stream.concat(difference.entries().content().stream(), difference.dropped().stream())
-          .forEach(name -> onChange(surveyed.job(name), table.job(name)));
-      surveyed = table;
-    }
+  private void survey(JobTable whole) {
+    JobTable table = shared.hasManyWriters() ? whole : JobTable.EMPTY;
+    Difference<JobTable> difference = surveyed.differenceTo(table);
+    Stream.concat(difference.entries().content().stream(), difference.dropped().stream())
+        .forEach(name -> onChange(surveyed.job(name), table.job(name)));
+    surveyed = table;
   }
 
   private void onChange(Job before, Job job) {
@@ -101,7 +106,8 @@ final class JobRoom {
         : Optional.of(
             "The store has no room for another job: %d jobs fill its largest value."
                     .formatted(count(table))
-                + remedy);
+                + remedy
+                + " Or set jobs_as_entries: see docs/stores.md.");
   }
 
   /** Shorter versions of the jobs that must drop history so that the table fits the store. */

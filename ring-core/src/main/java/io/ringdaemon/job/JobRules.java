@@ -131,7 +131,7 @@ public final class JobRules {
           isRunning(job)
               ? result(Decision.REFUSED, job, runsOn(job) + " Stop or pause it first.")
               : granted(new JobEntry(job).tombstone(job.getTimestamp()).job().toBuilder());
-      case UNRECOGNIZED ->
+      case FOLD, UNRECOGNIZED ->
           result(Decision.REFUSED, job, "The leader doesn't know this request. Upgrade it.");
     };
   }

@@ -34,6 +34,11 @@ record JobSnapshots(World world, NodeLife self, JobKeeper keeper)
   }
 
   @Override
+  public boolean hasManyWriters() {
+    return keeper.isOneValue();
+  }
+
+  @Override
   public TimeUnit unit() {
     return TimeUnit.MILLISECONDS;
   }

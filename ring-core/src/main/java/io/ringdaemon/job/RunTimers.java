@@ -37,6 +37,9 @@ final class RunTimers {
   /** Until then a daemon that doesn't know leases may have confirmed renewals. */
   private long olderUntil = Long.MIN_VALUE / 2;
 
+  /** Until then a former leader may have confirmed renewals. */
+  private long aloneFrom = Long.MIN_VALUE / 2;
+
   /** The leases of these running jobs are at least this old. That marks none of them sooner. */
   void onTakeover(List<Job> running, Duration age, long now) {
     inherited.onTakeover(
@@ -46,6 +49,11 @@ final class RunTimers {
   /** This node has become the leader. */
   void countAnew() {
     timers.countAnew();
+  }
+
+  /** No silence counts before then, because a store can end a lock before its holder knows. */
+  void awaitFormerLeader(long until) {
+    aloneFrom = until;
   }
 
   void renewed(Job job, long now) {
@@ -65,7 +73,8 @@ final class RunTimers {
 
   /** The time since the run was renewed, or since this node first saw this version of its job. */
   long silence(Job job, long now) {
-    return timers.sinceRenewal(job.getName(), new Version(job), now);
+    return Math.min(
+        timers.sinceRenewal(job.getName(), new Version(job), now), Math.max(0, now - aloneFrom));
   }
 
   boolean needsMark(Job job, long now) {

@@ -77,7 +77,7 @@ final class SavedJobs {
     return next.build();
   }
 
-  private static Job.Builder withPauseOf(Job source, Job.Builder job) {
+  static Job.Builder withPauseOf(Job source, Job.Builder job) {
     return job.setPaused(source.getPaused())
         .setPausedAt(source.getPausedAt())
         .setPausedBy(source.getPausedBy())

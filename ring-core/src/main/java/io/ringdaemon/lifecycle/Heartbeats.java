@@ -1,10 +1,13 @@
 package io.ringdaemon.lifecycle;
 
+import io.ringdaemon.lifecycle.internal.SharedHeartbeats;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.time.PeriodicTask;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +21,8 @@ final class Heartbeats {
   private final Duration interval; // zero: no heartbeats
   private final LongAdder written;
   private final List<Consumer<Boolean>> writeListeners = new ArrayList<>();
+  private SharedHeartbeats shared = SharedHeartbeats.NONE;
+  private boolean lastWriteFailed;
   private boolean writeHangs; // a write was in progress at the last heartbeat
   private @Nullable PeriodicTask timer;
 
@@ -30,6 +35,10 @@ final class Heartbeats {
             "Heartbeats written",
             "name",
             context.watcher().ring().name());
+  }
+
+  void share(SharedHeartbeats rule) {
+    shared = rule;
   }
 
   void start() {
@@ -51,6 +60,7 @@ final class Heartbeats {
 
   /** Must be called after each write to the ring, not only after heartbeats. */
   void wrote(boolean accepted) {
+    lastWriteFailed = !accepted;
     List.copyOf(writeListeners).forEach(listener -> listener.accept(accepted));
   }
 
@@ -63,13 +73,29 @@ final class Heartbeats {
       writeHangs = true;
     } else if (phase.inRing() && !withheld()) {
       writeHangs = false;
-      context
-          .writer()
-          .write(
-              ring -> context.own().put(ring, phase.state(), phase.claimed()),
-              ring -> written.increment(),
-              failure -> {});
+      write(phase, shared.plan(lastWriteFailed));
     }
+  }
+
+  /**
+   * A heartbeat also repairs an entry that somebody has changed, or whose last change wasn't
+   * stored.
+   */
+  private void write(Phase phase, SharedHeartbeats.Plan plan) {
+    OwnEntry own = context.own();
+    boolean[] needed = new boolean[1];
+    context
+        .writer()
+        .write(
+            ring -> {
+              Optional<RingDesc> planned = plan.toWrite(ring);
+              needed[0] = planned.isPresent() || !own.isWritten(ring, phase);
+              return needed[0]
+                  ? own.put(planned.orElse(ring), phase.state(), phase.claimed())
+                  : ring;
+            },
+            ring -> written.add(needed[0] ? 1 : 0),
+            failure -> {});
   }
 
   /**

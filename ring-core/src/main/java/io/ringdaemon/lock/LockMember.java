@@ -124,7 +124,7 @@ public final class LockMember {
       Consumer<LockView.Step> listener) {
     this.world = context.world;
     this.listener = listener;
-    this.keeper = new LockKeeper(context, instances::ring, instances::leadership);
+    this.keeper = new LockKeeper(context, instances::storedRing, instances::leadership);
     this.commands =
         instances.commands(
             context.key.name(),

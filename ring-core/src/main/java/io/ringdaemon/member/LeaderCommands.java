@@ -60,7 +60,7 @@ public final class LeaderCommands<C extends Command, T> {
     long epoch = leadership.get().map(Leadership::epoch).orElse(0L);
     Request<C> request =
         new Request<>(id.isEmpty() ? randomId() : id, command, epoch, baseVersions, actor);
-    if (forwarder != null) {
+    if (forwarder != null && !executor.runsOnAnyNode()) {
       return forwarder.submit(request);
     }
     return id.isEmpty() ? executor.execute(request) : executeOnce(request);

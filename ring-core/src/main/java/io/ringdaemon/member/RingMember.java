@@ -110,6 +110,7 @@ public final class RingMember {
   private final KvStore store;
   private final Key<RingDesc> key;
   private final RingWatcher watcher;
+  private final RingWatcher stored; // of storedRing; the same object without health_from_mesh
   private final @Nullable Lifecycler lifecycler;
   private final @Nullable Election election;
   private final @Nullable LeaderObserver observer;
@@ -164,9 +165,10 @@ public final class RingMember {
         context.lock() instanceof Majority votes ? Optional.of(votes) : Optional.empty();
     this.key = new Key<>(config.key(), RingCodec.INSTANCE);
     this.journal = new Journal(context.log());
-    this.watcher =
-        new RingWatcher(
-            world, config.options(), store, key, context.liveness(), config.lifecycle().isEmpty());
+    Optional<MeshHealth> meshHealth =
+        liveness.healthMesh().map(mesh -> new MeshHealth(liveness, mesh));
+    this.watcher = watch(meshHealth.isPresent() ? meshHealth.get() : liveness);
+    this.stored = meshHealth.isPresent() ? watch(liveness) : watcher;
     this.seenRing = watcher.ring();
     this.lifecycler =
         config.lifecycle().map(settings -> lifecycler(settings, context)).orElse(null);
@@ -177,12 +179,7 @@ public final class RingMember {
     this.observer =
         config.lifecycle().isEmpty() && config.election().isPresent()
             ? new LeaderObserver(
-                world,
-                store,
-                leaderKey(),
-                watcher,
-                config.election().get().policy(),
-                context.lock())
+                world, store, leaderKey(), stored, config.election().get().policy(), context.lock())
             : null;
     this.loading =
         new Loading(
@@ -217,6 +214,29 @@ public final class RingMember {
     }
     if (observer != null) {
       observer.listen(this::onLeadership);
+    }
+    meshHealth.ifPresent(this::useMesh);
+  }
+
+  private RingWatcher watch(Liveness nodes) {
+    return new RingWatcher(
+        world, config.options(), store, key, nodes, config.lifecycle().isEmpty());
+  }
+
+  private void useMesh(MeshHealth health) {
+    Consumer<Ring> update =
+        ring -> {
+          if (health.update(ring)) {
+            ring.instances().forEach(one -> refresh(one.desc().origin().node().name()));
+          }
+        };
+    stored.listen(update);
+    update.accept(storedRing());
+    if (lifecycler != null) {
+      var renewals =
+          new Renewals(world, this, health, config.lifecycle().orElseThrow().heartbeatPeriod());
+      stored.listen(renewals::onRing);
+      lifecycler.shareHeartbeats(renewals);
     }
   }
 
@@ -263,7 +283,7 @@ public final class RingMember {
             world,
             store,
             leaderKey(),
-            watcher,
+            stored,
             context.epochs(),
             context.prober(),
             context.courier(),
@@ -378,7 +398,7 @@ public final class RingMember {
   }
 
   private void forgetUnhealthy() {
-    Ring ring = watcher.ring();
+    Ring ring = storedRing();
     long nanos = world.nanoTime();
     unhealthy.update(ring, liveness, nanos); // on all nodes, because any of them may lead later
     boolean leads = election != null && election.leads();
@@ -446,6 +466,7 @@ public final class RingMember {
   public void stop() {
     assert world.loop().inside() : "outside the loop";
     watcher.stop();
+    stored.stop();
     if (checks != null) {
       checks.stop();
     }
@@ -507,6 +528,15 @@ public final class RingMember {
   /** The current view. Any thread. */
   public Ring ring() {
     return watcher.ring();
+  }
+
+  /**
+   * The view that decides who leads, who is forgotten, and whose locks end. It differs from {@link
+   * #ring} only with {@code health_from_mesh}: a daemon that gossip has lost stays up here while
+   * its timestamp is fresh, so all nodes agree. Any thread.
+   */
+  public Ring storedRing() {
+    return stored.ring();
   }
 
   /**

@@ -2,6 +2,7 @@ package io.ringdaemon.model;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.internal.ProtocolLevel;
+import io.ringdaemon.internal.StoreOption;
 import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Hashes;
@@ -223,6 +224,19 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
   /** Grows with each write by the instance itself. Decides if timestamps are equal. */
   public long sequence() {
     return sequence;
+  }
+
+  /**
+   * Whether the instance itself has written this entry since {@code earlier}. With {@code
+   * health_from_mesh}, other daemons renew its timestamp too, but leave its sequence.
+   */
+  public boolean isOwnWriteAfter(InstanceDesc earlier) {
+    boolean isRenewal =
+        sequence > 0
+            && sequence == earlier.sequence
+            && StoreOption.HEALTH_FROM_MESH.isIn(versions())
+            && sameButForHeartbeat(earlier);
+    return timestamp > earlier.timestamp && !isRenewal;
   }
 
   public InstanceState state() {

@@ -50,6 +50,13 @@ public interface Liveness {
     return false;
   }
 
+  /**
+   * For a ring in etcd or Consul with {@code health_from_mesh}: what gossip beside the store knows.
+   */
+  default Optional<Liveness> healthMesh() {
+    return Optional.empty();
+  }
+
   /** Whether an unknown node may be alive, because no more nodes can be remembered. */
   default boolean full() {
     return false;

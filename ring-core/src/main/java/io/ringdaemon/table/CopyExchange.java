@@ -14,6 +14,7 @@ import io.ringdaemon.proto.CopyPart;
 import io.ringdaemon.proto.TableRange;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.table.TableKeys.Snapshot;
+import io.ringdaemon.table.internal.TableDigest;
 import io.ringdaemon.table.internal.TableHead;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -235,7 +236,7 @@ final class CopyExchange<V extends EntryMap<?, V>> {
     fetching.lastPartAt = now();
     String next = part.getRange().getNext();
     if (!head.record().equals(part.getHead())
-        || (next.isEmpty() && !head.describes(fetching.table))) {
+        || (next.isEmpty() && !head.describes(TableDigest.of(fetching.table)))) {
       giveUp(fetching);
     } else if (next.isEmpty()) {
       fetch = null;

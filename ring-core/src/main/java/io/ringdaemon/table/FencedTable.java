@@ -8,7 +8,6 @@ import io.ringdaemon.node.Courier;
 import io.ringdaemon.table.CopyExchange.Offer;
 import io.ringdaemon.table.TableKeys.Position;
 import io.ringdaemon.table.internal.FencedStore;
-import io.ringdaemon.table.internal.Lineage;
 import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.table.internal.TableHead;
 import io.ringdaemon.text.Failures;
@@ -61,6 +60,27 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   private static final Duration TOMBSTONE_AGE = Duration.ofDays(1);
   private static final int MAX_TOMBSTONES = 500;
 
+  /**
+   * Lets a {@link MovableTable} decide whether terms begin, and write before they serve. The
+   * defaults do neither.
+   */
+  interface Gate {
+    default boolean needsTerm() {
+      return true;
+    }
+
+    /** A peer has a later copy than this node. */
+    default void onLaterCopy(TableHead head) {}
+
+    /**
+     * The copy is what the store has at {@code position}, and must be so again when this completes.
+     */
+    default CompletionStage<Position> beforeServing(long termId, Position position) {
+      return CompletableFuture.completedFuture(position);
+    }
+  }
+
+  private final Gate gate;
   private final Context context;
   private final World world;
   private final TableBackend backend;
@@ -151,17 +171,18 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
       FencedStore store,
       Courier courier,
       String kind,
-      Key<V> key,
-      TableDisk<V> disk,
-      Lineage<V> lineage,
-      Owner<V> owner) {
+      TableCopy<V> copy,
+      Owner<V> owner,
+      Gate gate) {
+    Key<V> key = copy.keys().key();
+    this.gate = gate;
     this.context = context;
     this.world = context.world();
     this.backend = store.backend();
     this.kind = kind;
     this.owner = owner;
-    this.keys = new TableKeys<>(backend, key);
-    this.copy = new TableCopy<>(store, key, keys, disk, lineage);
+    this.keys = copy.keys();
+    this.copy = copy;
     this.batches = new Batches<>(world, key.codec().empty(), id -> false, new Transactions());
     String topic = Courier.topic("copies", key.name());
     this.exchange =
@@ -185,6 +206,7 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
       term.audit.checkSoon(world.nanoTime());
     }
     if (copy.head().isBehind(head)) {
+      gate.onLaterCopy(head);
       if (term != null && (term.progress != null || term.restoring.isPresent())) {
         endTerm("another daemon has a later copy than the store");
       }
@@ -229,7 +251,7 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   }
 
   private void checkLead() {
-    long epoch = stopped ? 0 : context.ownEpoch();
+    long epoch = stopped || !gate.needsTerm() ? 0 : context.ownEpoch();
     if (term != null && term.epoch != epoch) {
       endTerm(Batches.LEAD_LOST);
     }
@@ -242,6 +264,7 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   private void begin(Term begun) {
     term = begun;
     takeOver(begun)
+        .thenCompose(taken -> passGate(begun, taken))
         .whenComplete(
             (progress, failed) -> {
               checkLead();
@@ -251,6 +274,13 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
                 serve(begun, progress);
               }
             });
+  }
+
+  private CompletionStage<Progress> passGate(Term begun, Progress taken) {
+    return term == begun
+        ? gate.beforeServing(taken.termId, taken.position)
+            .thenApply(position -> new Progress(taken.termId, position))
+        : new CompletableFuture<>();
   }
 
   /** The peers are asked first. A head that is later than the next read then proves a restore. */
@@ -412,7 +442,8 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
     tickSoon();
   }
 
-  private void endTerm(String why) {
+  /** If this node still leads, the next tick begins another. */
+  void endTerm(String why) {
     if (term != null) {
       term.audit.stop();
       term = null;

@@ -11,17 +11,21 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.time.World;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A table that the nodes of a ring change by rules: in gossip on the leader ({@link LeaderTable}),
- * in etcd and Consul on any node ({@link StoreTable}) or on the leader ({@link FencedTable}).
+ * in etcd and Consul on any node ({@link StoreTable}) or on the leader ({@link FencedTable}), or
+ * first the one and then the other ({@link MovableTable}).
  *
  * <p><b>Guarantees</b> ({@code SharedTableContract}): a rule sees all changes that were answered
  * before it, and is answered once its changes and all that it saw are stored ({@link Batches}). A
@@ -233,6 +237,24 @@ public interface SharedTable<V> {
    */
   default void reportUndoneEdits(String lost, String pending) {
     throw unsupported();
+  }
+
+  /**
+   * Whether the table has moved from one value to entries, so that only nodes that know both can
+   * use it. Any thread.
+   */
+  default boolean isSealed() {
+    return false;
+  }
+
+  /**
+   * Makes a sealed table one value again, and completes with why that isn't possible; empty if it
+   * is one. Fails if that is unknown.
+   *
+   * @param forms ways to shorten the table, of which the first that fits is used
+   */
+  default CompletionStage<Optional<String>> fold(List<UnaryOperator<V>> forms) {
+    return CompletableFuture.completedFuture(Optional.empty());
   }
 
   /** Must be called several times a second while the table is in use. */

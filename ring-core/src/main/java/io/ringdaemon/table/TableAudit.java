@@ -24,6 +24,9 @@ final class TableAudit<V extends EntryMap<?, V>> {
   /** A change of leader can double the wait, which then is still under a minute. */
   private static final long INTERVAL = Duration.ofSeconds(20).toNanos();
 
+  /** A larger table, which only jobs reach, is checked less often. */
+  private static final int ENTRIES_PER_INTERVAL = 2_000;
+
   /** An entry that changes all the time is read before only one write in this time. */
   private static final long RECENT = Duration.ofSeconds(1).toNanos();
 
@@ -91,7 +94,7 @@ final class TableAudit<V extends EntryMap<?, V>> {
     if (checking || now - dueAt < 0) {
       return;
     }
-    dueAt = now + INTERVAL;
+    dueAt = now + INTERVAL * Math.max(1, stored.table().entries().size() / ENTRIES_PER_INTERVAL);
     checking = true;
     batches.sent().ifPresent(batch -> written.addAll(batch.ids()));
     var unused =

@@ -1,5 +1,6 @@
 package io.ringdaemon.table;
 
+import io.ringdaemon.internal.SharedRead;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.table.TableKeys.Position;
@@ -7,6 +8,7 @@ import io.ringdaemon.table.TableKeys.Snapshot;
 import io.ringdaemon.table.internal.FencedStore;
 import io.ringdaemon.table.internal.Lineage;
 import io.ringdaemon.table.internal.TableHead;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -25,12 +27,12 @@ final class TableCopy<V extends EntryMap<?, V>> {
   private final TableKeys<V> keys;
   private final TableDisk<V> disk;
   private final Lineage<V> lineage;
+  private final SharedRead<Optional<Position>> reads = new SharedRead<>(this::read);
   private Snapshot<V> snapshot;
 
-  TableCopy(
-      FencedStore store, Key<V> key, TableKeys<V> keys, TableDisk<V> disk, Lineage<V> lineage) {
+  TableCopy(FencedStore store, TableKeys<V> keys, TableDisk<V> disk, Lineage<V> lineage) {
     this.store = store;
-    this.key = key;
+    this.key = keys.key();
     this.keys = keys;
     this.disk = disk;
     this.lineage = lineage;
@@ -45,6 +47,10 @@ final class TableCopy<V extends EntryMap<?, V>> {
     store.publish(key, snapshot.table());
   }
 
+  TableKeys<V> keys() {
+    return keys;
+  }
+
   Snapshot<V> snapshot() {
     return snapshot;
   }
@@ -54,26 +60,39 @@ final class TableCopy<V extends EntryMap<?, V>> {
   }
 
   /** Reads what has changed. Then the copy has the store's head, or the store is behind it. */
-  @SuppressWarnings("ReferenceEquality") // whether another call has replaced the copy meanwhile
   CompletionStage<Position> refresh() {
+    return reads
+        .get()
+        .thenCompose(
+            found -> found.map(CompletableFuture::completedStage).orElseGet(this::refresh));
+  }
+
+  /** Completes when the copy has all that was stored before the call. */
+  CompletionStage<?> catchUp() {
+    return reads.get();
+  }
+
+  /** Empty if the copy has gone beyond the head that was read first. */
+  @SuppressWarnings("ReferenceEquality") // whether another call has replaced the copy meanwhile
+  private CompletionStage<Optional<Position>> read() {
     Snapshot<V> known = snapshot;
     return keys.readHead()
         .thenCompose(
             stored -> {
               TableHead head = stored.head();
               if (head.isBehind(known.head()) || (head.equals(known.head()) && !head.isEmpty())) {
-                return snapshot == known ? CompletableFuture.completedFuture(stored) : refresh();
+                return CompletableFuture.completedFuture(
+                    Optional.of(stored).filter(any -> snapshot == known));
               }
               return keys.read(known, stored)
                   .thenCompose(
                       read -> {
                         if (snapshot != known) {
-                          return refresh();
+                          return read();
                         }
                         replace(read);
-                        return read.head().equals(head)
-                            ? CompletableFuture.completedFuture(stored)
-                            : refresh();
+                        return CompletableFuture.completedFuture(
+                            Optional.of(stored).filter(any -> read.head().equals(head)));
                       });
             });
   }

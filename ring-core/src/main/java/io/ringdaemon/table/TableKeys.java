@@ -1,20 +1,22 @@
 package io.ringdaemon.table;
 
 import io.ringdaemon.kv.Codec;
+import io.ringdaemon.kv.Difference;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.table.internal.TableBackend.Transaction;
 import io.ringdaemon.table.internal.TableBackend.Value;
+import io.ringdaemon.table.internal.TableDigest;
 import io.ringdaemon.table.internal.TableHead;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -29,7 +31,7 @@ import java.util.stream.Stream;
  * within the default limits of both stores.
  */
 final class TableKeys<V extends EntryMap<?, V>> {
-  /** Consul takes 64 operations, including those for the lock and the head. */
+  /** Consul takes 64 operations, including those for the lock, the head and the history. */
   private static final int MAX_WRITES = 60;
 
   /** Consul takes 512 KiB in Base64. A larger entry gets a transaction of its own. */
@@ -63,15 +65,29 @@ final class TableKeys<V extends EntryMap<?, V>> {
   private final TableBackend backend;
   private final Codec<V> codec;
   private final String headKey;
-  private final String tablePrefix;
+  private final Key<V> key;
   private final String prefix;
+  private final String suffix;
+  private final TableDigest<V> digest;
 
-  TableKeys(TableBackend backend, Key<V> key) {
+  /** {@code suffix} follows the ID in the key of each entry. */
+  TableKeys(TableBackend backend, Key<V> key, String suffix) {
+    this.key = key;
+    this.suffix = suffix;
+    this.digest = new TableDigest<>(key.codec().empty());
     this.backend = backend;
     this.codec = key.codec();
     this.headKey = TableHead.key(key.name()).name();
-    this.tablePrefix = key.name() + "/";
+
     this.prefix = TableHead.entryPrefix(key.name());
+  }
+
+  Key<V> key() {
+    return key;
+  }
+
+  private String keyOf(String id) {
+    return prefix + id + suffix;
   }
 
   CompletionStage<Position> readHead() {
@@ -98,7 +114,14 @@ final class TableKeys<V extends EntryMap<?, V>> {
    * changed since {@code known}.
    */
   CompletionStage<Snapshot<V>> read(Snapshot<V> known, Position position) {
-    Optional<List<String>> changed = position.head.changedSince(known.head);
+    return known.head.isEmpty() || !position.head.includes(known.head)
+        ? read(known, position, Optional.empty())
+        : changedSince(known.head, position.head, new TreeSet<>())
+            .thenCompose(changed -> read(known, position, changed));
+  }
+
+  private CompletionStage<Snapshot<V>> read(
+      Snapshot<V> known, Position position, Optional<List<String>> changed) {
     return changed
         .<CompletionStage<List<String>>>map(CompletableFuture::completedFuture)
         .orElseGet(this::storedIds)
@@ -110,9 +133,15 @@ final class TableKeys<V extends EntryMap<?, V>> {
                       ? replaced(known.table, changed.get(), read.entries)
                       : read.entries;
               TableHead last = read.position.head;
+              long sum = digest.update(table);
+
               // Without a head, the entries count as they are.
-              if (last.isEmpty() || last.describes(table)) {
+              if (last.isEmpty() || last.describes(sum)) {
                 return CompletableFuture.completedFuture(new Snapshot<>(last, table));
+              }
+              // A busy leader writes during every read, but mostly other entries.
+              if (!position.head.isEmpty() && position.head.describes(sum)) {
+                return CompletableFuture.completedFuture(new Snapshot<>(position.head, table));
               }
               if (!last.equals(position.head)) { // the leader has written meanwhile
                 return read(new Snapshot<>(position.head, table), read.position);
@@ -122,6 +151,36 @@ final class TableKeys<V extends EntryMap<?, V>> {
               }
               throw new DamagedException(prefix);
             });
+  }
+
+  /**
+   * The IDs of the entries that have changed; empty if the history doesn't reach back to {@code
+   * known}.
+   */
+  private CompletionStage<Optional<List<String>>> changedSince(
+      TableHead known, TableHead head, Set<String> found) {
+    found.addAll(head.changedSince(known));
+    if (head.listsAllSince(known)) {
+      return CompletableFuture.completedFuture(Optional.of(List.copyOf(found)));
+    }
+    return backend
+        .read(List.of(head.historyKey(key.name())))
+        .thenCompose(
+            values ->
+                values.values().stream()
+                    .findAny()
+                    .flatMap(TableKeys::earlierHead)
+                    .filter(head::follows)
+                    .map(earlier -> changedSince(known, earlier, found))
+                    .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
+  }
+
+  private static Optional<TableHead> earlierHead(Value value) {
+    try {
+      return Optional.of(TableHead.CODEC.decode(value.bytes()));
+    } catch (MalformedValueException onlyAShortcut) {
+      return Optional.empty();
+    }
   }
 
   /** Reads the entries that can be decoded, whether the head describes them or not. */
@@ -135,7 +194,7 @@ final class TableKeys<V extends EntryMap<?, V>> {
 
   /** See {@link TableBackend#stamp}. */
   CompletionStage<Long> stamp() {
-    return backend.stamp(tablePrefix);
+    return backend.stamp(key.name() + "/");
   }
 
   /**
@@ -192,13 +251,18 @@ final class TableKeys<V extends EntryMap<?, V>> {
   private CompletionStage<List<String>> storedIds() {
     return backend
         .list(prefix)
-        .thenApply(keys -> keys.stream().map(key -> key.substring(prefix.length())).toList());
+        .thenApply(
+            keys ->
+                keys.stream()
+                    .map(name -> name.substring(prefix.length()))
+                    .filter(rest -> rest.endsWith(suffix))
+                    .map(rest -> rest.substring(0, rest.length() - suffix.length()))
+                    .toList());
   }
 
   /** The head shows whether the store has gone back meanwhile. */
   private CompletionStage<Map<String, Value>> readWithHead(List<String> ids) {
-    return backend.read(
-        Stream.concat(Stream.of(headKey), ids.stream().map(id -> prefix + id)).toList());
+    return backend.read(Stream.concat(Stream.of(headKey), ids.stream().map(this::keyOf)).toList());
   }
 
   private CompletionStage<Read<V>> readEntries(List<String> ids, Read<V> before) {
@@ -234,7 +298,7 @@ final class TableKeys<V extends EntryMap<?, V>> {
 
   /** A table with the entry that its key has, if any; empty if the value can't be decoded. */
   private Optional<V> entry(String id, Map<String, Value> values) {
-    Value value = values.get(prefix + id);
+    Value value = values.get(keyOf(id));
     try {
       return Optional.of(
           value == null ? codec.empty() : codec.decode(value.bytes()).only(List.of(id)));
@@ -244,10 +308,10 @@ final class TableKeys<V extends EntryMap<?, V>> {
   }
 
   /** {@code table}, but with these entries as {@code source} has them, or lacks them. */
-  private V replaced(V table, Collection<String> ids, V source) {
-    Set<String> gone = Set.copyOf(ids);
-    List<String> kept = table.content().stream().filter(id -> !gone.contains(id)).toList();
-    return table.only(kept).merge(source.only(List.copyOf(ids))).value();
+  private V replaced(V table, List<String> ids, V source) {
+    return table.after(
+        new Difference<>(
+            source.only(ids), ids.stream().filter(id -> source.entry(id).isEmpty()).toList()));
   }
 
   /**
@@ -268,8 +332,8 @@ final class TableKeys<V extends EntryMap<?, V>> {
     List<String> batch = ids.subList(0, changes.size());
     boolean isLast = batch.size() == ids.size();
     V table = isLast ? next : replaced(stored, batch, next);
-    TableHead head = position.head.afterChange(term, batch, table);
-    return commit(position, changes, head)
+    TableHead head = position.head.afterChange(term, batch, digest.update(table));
+    return commit(position, changes, head, Map.of())
         .thenCompose(
             after -> {
               onStored.accept(new Snapshot<>(head, table));
@@ -291,8 +355,9 @@ final class TableKeys<V extends EntryMap<?, V>> {
             done ->
                 commit(
                     position,
-                    new LinkedHashMap<>(),
-                    copy.head.afterChange(term, List.of(), copy.table)));
+                    Map.of(),
+                    copy.head.afterChange(term, List.of(), digest.update(copy.table)),
+                    Map.of()));
   }
 
   private CompletionStage<?> overwrite(Position position, List<String> ids, V table) {
@@ -308,7 +373,7 @@ final class TableKeys<V extends EntryMap<?, V>> {
   private Map<String, Optional<byte[]>> firstChanges(List<String> ids, V table) {
     Map<String, Optional<byte[]>> changes = new LinkedHashMap<>();
     for (String id : firstIds(ids, table)) {
-      changes.put(prefix + id, table.entry(id).map(any -> codec.encode(table.only(List.of(id)))));
+      changes.put(keyOf(id), table.entry(id).map(any -> codec.encode(table.only(List.of(id)))));
     }
     return changes;
   }
@@ -327,11 +392,22 @@ final class TableKeys<V extends EntryMap<?, V>> {
     return ids.subList(0, count);
   }
 
-  private CompletionStage<Position> commit(
-      Position position, Map<String, Optional<byte[]>> changes, TableHead head) {
-    changes.put(headKey, Optional.of(TableHead.CODEC.encode(head)));
+  /**
+   * Writes a head, together with changes of any keys. See {@link Transaction} for {@code
+   * otherGuards}.
+   */
+  CompletionStage<Position> commit(
+      Position position,
+      Map<String, Optional<byte[]>> changes,
+      TableHead head,
+      Map<String, Long> otherGuards) {
+    Map<String, Optional<byte[]>> all = new LinkedHashMap<>(changes);
+    if (head.follows(position.head)) {
+      all.put(head.historyKey(key.name()), Optional.of(TableHead.CODEC.encode(position.head)));
+    }
+    all.put(headKey, Optional.of(TableHead.CODEC.encode(head)));
     return backend
-        .commit(new Transaction(headKey, position.revision, changes))
+        .commit(new Transaction(headKey, position.revision, all, otherGuards))
         .thenApply(revision -> new Position(head, revision));
   }
 }

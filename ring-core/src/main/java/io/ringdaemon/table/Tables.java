@@ -5,6 +5,7 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.table.internal.FencedStore;
 import io.ringdaemon.table.internal.Lineage;
+import io.ringdaemon.table.internal.Movable;
 import io.ringdaemon.table.internal.Recovery;
 import io.ringdaemon.table.internal.ValueStore;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * disk. Released constructors take a plain {@link KvStore} and {@link TableDisk}, so the types
  * can't require more. {@code StoresTest} checks that the daemon's own get all safeguards.
  */
-@SuppressWarnings("unchecked") // all interfaces of a disk are about the same table
+@SuppressWarnings("unchecked") // all interfaces of a disk or an owner are about the same table
 final class Tables {
   private Tables() {}
 
@@ -36,7 +37,18 @@ final class Tables {
       throw new IllegalArgumentException(
           "the disk of " + key + " keeps no head, so a restore of the store would go unnoticed");
     }
-    return new FencedTable<>(context, store, courier, kind, key, disk, (Lineage<V>) lineage, owner);
+    if (owner instanceof Movable<?> movable) {
+      var entries =
+          new TableKeys<>(
+              store.backend(), new Key<>(movable.entriesKey(), key.codec()), MovableTable.SUFFIX);
+      var copy = new TableCopy<>(store, entries, disk, (Lineage<V>) lineage);
+      return new MovableTable<>(
+          context, store, courier, kind, key, copy, owner, (Movable<V>) movable);
+    }
+    var copy =
+        new TableCopy<>(
+            store, new TableKeys<>(store.backend(), key, ""), disk, (Lineage<V>) lineage);
+    return new FencedTable<>(context, store, courier, kind, copy, owner, new FencedTable.Gate() {});
   }
 
   static <V> Recovery<V> recovery(TableDisk<V> disk, Key<?> key) {

@@ -115,7 +115,7 @@ class FencedTableTest extends SharedTableContract {
       this.self = new NodeLife("" + number, life);
       this.disk = disk;
       this.client = store.connect(self.name(), loop);
-      this.copies = new FencedStore(loop, client, FencedTableTest.this::liveness);
+      this.copies = new FencedStore(loop, client, FencedTableTest.this::liveness, client.values());
       loop.enter(this::start);
     }
 
@@ -289,6 +289,26 @@ class FencedTableTest extends SharedTableContract {
     runFor(1);
     assertThat(nodes).map(Node::entries).containsOnly(101);
     assertThat(store.bytesRead).isLessThan(20_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFollowerFindsHundredsOfChangesInTheHistoryOrElseReadsAll(boolean historyIsDamaged) {
+    Writer writer = writer(0);
+    done(writer.apply(fill()));
+    runFor(1);
+    store.cut.add("1");
+    List.of(1, 200, 7, 59, 133).forEach(count -> done(writer.apply(add(count))));
+    runFor(1);
+    if (historyIsDamaged) {
+      store.put("table/history/003", Optional.of(new byte[] {0}));
+    }
+    store.lists = 0;
+    store.cut.clear();
+    runFor(1);
+
+    assertThat(nodes).map(Node::entries).containsOnly(500);
+    assertThat(store.lists).isEqualTo(historyIsDamaged ? 1 : 0);
   }
 
   @Test
@@ -465,7 +485,7 @@ class FencedTableTest extends SharedTableContract {
 
     assertThat(store.damages)
         .containsExactly("the table test: the leader writes back " + damage.id);
-    assertThat(store.snapshot()).hasSize(103);
+    assertThat(store.snapshot().keySet()).filteredOn(key -> key.contains("/entries/")).hasSize(102);
     assertThat(store.restores).isEmpty();
     assertAllHave(102);
   }

@@ -5,6 +5,7 @@ import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.MalformedValueException;
+import io.ringdaemon.table.internal.SealedValues;
 import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.table.internal.TableBackend.Value;
 import io.ringdaemon.table.internal.TableHead;
@@ -51,6 +52,8 @@ public final class SimStore {
   public boolean down;
   public int transactions;
   public long bytesRead;
+  public long bytesWritten;
+  public int lists;
 
   private final VirtualTime time;
   private final TreeMap<String, Value> values = new TreeMap<>();
@@ -81,6 +84,11 @@ public final class SimStore {
     revision++;
     value.ifPresentOrElse(it -> values.put(key, new Value(it, revision)), () -> values.remove(key));
     notifyWatches();
+  }
+
+  /** Without bytes if the key doesn't exist. */
+  public Value value(String key) {
+    return values.getOrDefault(key, new Value(new byte[0], 0));
   }
 
   public TableHead head(String table) {
@@ -115,6 +123,23 @@ public final class SimStore {
     private Client(String name, VirtualTime.Node loop) {
       this.name = name;
       this.loop = loop;
+    }
+
+    public SealedValues values() {
+      return new SimValues(this, loop);
+    }
+
+    /** Completes with whether the key still had that revision. */
+    CompletionStage<Boolean> write(String key, byte[] bytes, long expected) {
+      return request(
+          () -> {
+            check(!refused.contains(name), "the store is full");
+            boolean isCurrent = value(key).revision() == expected;
+            if (isCurrent) {
+              put(key, Optional.of(bytes));
+            }
+            return isCurrent;
+          });
     }
 
     private boolean isConnected() {
@@ -157,6 +182,7 @@ public final class SimStore {
 
     @Override
     public CompletionStage<List<String>> list(String prefix) {
+      lists++;
       return request(() -> values.keySet().stream().filter(it -> it.startsWith(prefix)).toList());
     }
 
@@ -165,18 +191,23 @@ public final class SimStore {
       Object sentWith = hold;
       return request(
           () -> {
-            Value guard = values.get(transaction.guard());
             int bytes =
                 transaction.changes().values().stream()
                     .mapToInt(value -> value.map(it -> it.length).orElse(0))
                     .sum();
             check(!refused.contains(name), "the store is full");
-            check(transaction.changes().size() + 2 <= 64 && bytes < 380_000, "it is too large");
-            check(sentWith != null && holder() == sentWith, "the lock is lost");
             check(
-                (guard == null ? 0 : guard.revision()) == transaction.revision(),
-                "the head has changed");
+                transaction.changes().size() + 1 + transaction.guards().size() <= 64
+                    && bytes < 380_000,
+                "it is too large");
+            check(sentWith != null && holder() == sentWith, "the lock is lost");
+            transaction
+                .guards()
+                .forEach(
+                    (key, expected) ->
+                        check(value(key).revision() == expected, key + " has changed"));
             transactions++;
+            bytesWritten += bytes;
             revision++;
             transaction
                 .changes()

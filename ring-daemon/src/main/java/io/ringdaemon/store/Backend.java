@@ -32,6 +32,13 @@ public interface Backend extends AutoCloseable {
     return read(key);
   }
 
+  /**
+   * Whether the key exists with this revision. etcd and Consul tell that without sending its value.
+   */
+  default CompletionStage<Boolean> hasRevision(String key, long revision) {
+    return read(key).thenApply(stored -> stored.revision() == revision);
+  }
+
   /** Writes if the key still has this revision; 0 means that the key doesn't exist. */
   CompletionStage<WriteResult> write(String key, byte[] value, long revision);
 

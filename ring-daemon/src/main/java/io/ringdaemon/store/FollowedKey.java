@@ -7,6 +7,8 @@ import java.util.concurrent.CompletionStage;
 /** Lets a {@link KeyFollower} follow a single key. */
 record FollowedKey(Link link, String key, RemoteValue<?> value)
     implements KeyFollower.Subject<Stored> {
+  private static final int LARGE = 16 << 10;
+
   /**
    * An old state counts as a restore of the backend. So one that is older than the known state is
    * confirmed first, and so is the first, which is compared with what was known before a restart.
@@ -24,6 +26,20 @@ record FollowedKey(Link link, String key, RemoteValue<?> value)
                 stored.asOf() < knownAsOf
                     ? link.requests().readConfirmed(key)
                     : CompletableFuture.completedFuture(stored));
+  }
+
+  /**
+   * Otherwise each of 1,000 daemons would read a ring at rest several times between two heartbeats.
+   */
+  @Override
+  public CompletionStage<Stored> check() {
+    if (value.size() < LARGE) {
+      return read();
+    }
+    Stored known = value.lastState();
+    return link.requests()
+        .hasRevision(key, known.revision())
+        .thenCompose(same -> same ? CompletableFuture.completedFuture(known) : read());
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,16 @@ final class KeyFollower<S> {
   /** What is followed. */
   interface Subject<S> {
     CompletionStage<S> read();
+
+    /** Like {@link #read} while a watch is open, so {@link #asOf} needn't advance. */
+    default CompletionStage<S> check() {
+      return read();
+    }
+
+    /** A factor on the silence before a {@link #check}, for one that is costly. */
+    default int patience() {
+      return 1;
+    }
 
     /** Watches for changes after {@link #asOf}. */
     Following follow(Backend.Follower<S> follower);
@@ -93,17 +104,23 @@ final class KeyFollower<S> {
   }
 
   private void readIfSilent() {
-    if (!reading && contact.nanosSinceAnswer() > link.settings().maxSilence().toNanos()) {
-      read();
+    if (!reading
+        && contact.nanosSinceAnswer()
+            > link.settings().maxSilence().toNanos() * subject.patience()) {
+      read(watching == null ? subject::read : subject::check);
     }
   }
 
   private void read() {
+    read(subject::read);
+  }
+
+  private void read(Supplier<CompletionStage<S>> request) {
     reading = true;
     long knownAsOf = subject.asOf();
     var unused =
-        subject
-            .read()
+        request
+            .get()
             .whenComplete(
                 (stored, failure) -> {
                   if (stopped) {

@@ -5,6 +5,8 @@ import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.store.Backend.WriteResult;
 import io.ringdaemon.store.StoreException.Reason;
+import io.ringdaemon.table.internal.Seal;
+import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.time.Instant;
@@ -123,6 +125,8 @@ final class KeyWriter<V extends Mergeable<V>> {
       load();
     } else if (value.valueProblem().isPresent()) {
       fail(List.copyOf(waiting), new StoreException(Reason.NOT_OURS, value.valueProblem().get()));
+    } else if (value.sealed()) {
+      fail(List.copyOf(waiting), new StoreException(Reason.NOT_OURS, Seal.refusal(key.name())));
     } else {
       write(MAX_WAITING);
     }
@@ -199,7 +203,7 @@ final class KeyWriter<V extends Mergeable<V>> {
       fail(written, refused);
       return;
     }
-    Optional<String> tooLarge = tooLarge(link.backend(), key, bytes, link.backend().largestValue());
+    Optional<String> tooLarge = refusal(current, updated, bytes);
     if (tooLarge.isEmpty()) {
       send(written, bytes);
     } else if (written.size() > 1) {
@@ -207,6 +211,23 @@ final class KeyWriter<V extends Mergeable<V>> {
     } else {
       fail(written, new StoreException(Reason.TOO_LARGE, tooLarge.get()));
     }
+  }
+
+  /**
+   * A ring refuses new instances early, so that the others still have room for a failing check or a
+   * restart.
+   */
+  private Optional<String> refusal(V current, V updated, byte[] bytes) {
+    long limit = link.backend().largestValue();
+    if (!key.codec().hasHeartbeats() || count(updated) <= count(current)) {
+      return tooLarge(link.backend(), key, bytes, limit);
+    }
+    return tooLarge(link.backend(), key, bytes, (long) (limit * ValueStore.SHARE_FOR_GROWTH))
+        .map(why -> why + " with a new instance: forget those that are gone, or lower num_tokens");
+  }
+
+  private int count(V entries) {
+    return entries.content().size() - entries.tombstones();
   }
 
   static Optional<String> tooLarge(Backend backend, Key<?> key, byte[] value, long limit) {

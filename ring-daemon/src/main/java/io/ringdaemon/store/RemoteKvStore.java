@@ -1,12 +1,15 @@
 package io.ringdaemon.store;
 
+import io.ringdaemon.internal.SharedRead;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.kv.KvStore.Watch;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.kv.StoredMap;
 import io.ringdaemon.kv.Watchers;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.table.internal.SealedValues;
 import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.World;
@@ -30,7 +33,7 @@ import java.util.function.UnaryOperator;
  * <p><b>Threading:</b> confined to the loop; {@link #trouble} from any thread. <b>Bounds:</b> for
  * each key one watch, one read and one write at a time; keys come from the configuration.
  */
-public final class RemoteKvStore implements KvStore, ValueStore {
+public final class RemoteKvStore implements SealedValues {
   /**
    * Limits of retries and waiting.
    *
@@ -141,8 +144,19 @@ public final class RemoteKvStore implements KvStore, ValueStore {
    * @param maxMemory of the entries, in bytes
    */
   public <V> StoredMap<V> map(String prefix, StoredMap.ValueCodec<V> form, long maxMemory) {
+    return follow(new RemoteMap<>(link, prefix, form, maxMemory, /* ofHosts= */ false));
+  }
+
+  /**
+   * The same for a map that has an entry for each host, and that each host follows. The larger it
+   * is, the less often it is checked.
+   */
+  public <V> StoredMap<V> mapOfHosts(String prefix, StoredMap.ValueCodec<V> form, long maxMemory) {
+    return follow(new RemoteMap<>(link, prefix, form, maxMemory, /* ofHosts= */ true));
+  }
+
+  private <V> StoredMap<V> follow(RemoteMap<V> map) {
     assert world.loop().inside() : "outside the loop";
-    RemoteMap<V> map = new RemoteMap<>(link, prefix, form, maxMemory);
     maps.add(map);
     return map;
   }
@@ -189,6 +203,11 @@ public final class RemoteKvStore implements KvStore, ValueStore {
   }
 
   @Override
+  public boolean isSealed(Key<?> key) {
+    return slot(key).value.sealed();
+  }
+
+  @Override
   public long storedBytes(Key<?> key) {
     return slot(key).value.size();
   }
@@ -232,6 +251,7 @@ public final class RemoteKvStore implements KvStore, ValueStore {
     private final Watchers<V> watchers = new Watchers<>(world.loop());
     private final SharedRead<V> latest = new SharedRead<>(this::read);
     private V lastReported;
+    private boolean sealReported;
 
     private Slot(Key<V> key) {
       this.key = key.name();
@@ -264,7 +284,8 @@ public final class RemoteKvStore implements KvStore, ValueStore {
     private void reportChange() {
       firstContact.complete(null);
       V now = value.view();
-      if (!now.equals(lastReported)) {
+      if (!now.equals(lastReported) || value.sealed() != sealReported) {
+        sealReported = value.sealed();
         lastReported = now;
         watchers.tell(now);
       }

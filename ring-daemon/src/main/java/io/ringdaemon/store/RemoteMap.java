@@ -38,10 +38,14 @@ final class RemoteMap<V> implements StoredMap<V> {
 
   private static final int MAX_ATTEMPTS = 5;
 
+  /** In a map of hosts, about this many check it in each time of silence. */
+  private static final int MAX_CHECKING_HOSTS = 50;
+
   private final Link link;
   private final String prefix;
   private final ValueCodec<V> form;
   private final long maxMemory;
+  private final boolean ofHosts;
   private final Map<String, Entry<V>> entries = new HashMap<>();
 
   /** When entries were removed, as long as that is after {@link #asOf}. */
@@ -58,7 +62,8 @@ final class RemoteMap<V> implements StoredMap<V> {
   private boolean full;
 
   /** Starts to follow the entries. */
-  RemoteMap(Link link, String prefix, ValueCodec<V> form, long maxMemory) {
+  RemoteMap(Link link, String prefix, ValueCodec<V> form, long maxMemory, boolean ofHosts) {
+    this.ofHosts = ofHosts;
     this.link = link;
     this.prefix = prefix;
     this.form = form;
@@ -242,6 +247,11 @@ final class RemoteMap<V> implements StoredMap<V> {
   }
 
   private final class AllEntries implements KeyFollower.Subject<Contents> {
+    @Override
+    public int patience() {
+      return ofHosts ? 1 + entries.size() / MAX_CHECKING_HOSTS : 1;
+    }
+
     @Override
     public CompletionStage<Contents> read() {
       return link.requests().readAll(prefix);

@@ -60,7 +60,9 @@ record RemoteTables(
         .changes()
         .forEach((key, value) -> changes.put(key, value.map(SnappyBlock::compress)));
     return requests.commit(
-        lock, new Transaction(transaction.guard(), transaction.revision(), changes));
+        lock,
+        new Transaction(
+            transaction.guard(), transaction.revision(), changes, transaction.otherGuards()));
   }
 
   @Override

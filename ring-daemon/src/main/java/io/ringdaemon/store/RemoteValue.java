@@ -3,6 +3,7 @@ package io.ringdaemon.store;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.Mergeable;
+import io.ringdaemon.table.internal.Seal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ final class RemoteValue<V extends Mergeable<V>> {
   private long asOf;
   private long refusedSize = Long.MAX_VALUE;
   private boolean loaded;
+  private boolean sealed;
   private Optional<String> valueProblem = Optional.empty();
 
   /**
@@ -58,6 +60,15 @@ final class RemoteValue<V extends Mergeable<V>> {
 
   long asOf() {
     return asOf;
+  }
+
+  Stored lastState() {
+    return bytes == null ? Stored.absent(asOf) : Stored.value(bytes, revision, asOf);
+  }
+
+  /** Whether the key has a {@link Seal}. The view is empty then. */
+  boolean sealed() {
+    return sealed;
   }
 
   /** Of the last state, in bytes. */
@@ -112,13 +123,17 @@ final class RemoteValue<V extends Mergeable<V>> {
       unchanged.run(); // most reads end here, and decoding a large table takes long
       return;
     }
+    sealed = false;
     try {
-      V value =
-          stored.bytes().isPresent()
-              ? StoredForm.decode(key.codec(), stored.bytes().get())
-              : key.codec().empty();
+      Optional<byte[]> plain = stored.bytes().map(StoredForm::decompress);
+      sealed = plain.filter(Seal::matches).isPresent();
+      V value = plain.isEmpty() || sealed ? key.codec().empty() : key.codec().decode(plain.get());
       valueProblem = Optional.empty();
-      updateView(value, now);
+      if (sealed) {
+        view = value; // without tombstones, because nothing was removed
+      } else {
+        updateView(value, now);
+      }
       observer.accept(value, revision);
     } catch (MalformedValueException malformed) {
       valueProblem =

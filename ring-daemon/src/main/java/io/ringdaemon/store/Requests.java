@@ -45,6 +45,10 @@ final class Requests {
     return send(read, () -> backend.read(key));
   }
 
+  CompletionStage<Boolean> hasRevision(String key, long revision) {
+    return send(read, () -> backend.hasRevision(key, revision));
+  }
+
   CompletionStage<Stored> readConfirmed(String key) {
     return send(read, () -> backend.readConfirmed(key));
   }

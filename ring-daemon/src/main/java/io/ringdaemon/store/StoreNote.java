@@ -54,7 +54,7 @@ public final class StoreNote {
     this.world = link.world();
     this.key = key;
     this.pause = new Pause(world, Duration.ofMillis(200), Duration.ofSeconds(5));
-    this.map = new RemoteMap<>(link, key, new Text(), MAX_MEMORY);
+    this.map = new RemoteMap<>(link, key, new Text(), MAX_MEMORY, /* ofHosts= */ false);
     map.watch(
         changes -> {
           if (changes.containsKey(NAME)) {

@@ -20,10 +20,6 @@ final class StoredForm {
   }
 
   /** Fails with {@link io.ringdaemon.kv.MalformedValueException} if the bytes are damaged. */
-  static <V extends Mergeable<V>> V decode(Codec<V> codec, byte[] bytes) {
-    return codec.decode(decompress(bytes));
-  }
-
   static byte[] decompress(byte[] bytes) {
     return SnappyBlock.decompress(bytes, MAX_LENGTH);
   }

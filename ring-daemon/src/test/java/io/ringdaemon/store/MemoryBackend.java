@@ -38,6 +38,11 @@ public final class MemoryBackend implements Backend {
   Duration watchDelay = WAY;
   long revision = 1;
   public int writes;
+  int largestRead;
+
+  /** Including those that another write has overtaken. */
+  int attempts;
+
   public int largestValue = 1 << 20;
 
   /** A limit that its operator has set, and that clients don't know. */
@@ -129,7 +134,13 @@ public final class MemoryBackend implements Backend {
 
   @Override
   public CompletionStage<Stored> read(String key) {
+    largestRead = Math.max(largestRead, now(key).bytes().map(it -> it.length).orElse(0));
     return answer(() -> now(key));
+  }
+
+  @Override
+  public CompletionStage<Boolean> hasRevision(String key, long expected) {
+    return answer(() -> now(key).revision() == expected);
   }
 
   @Override
@@ -143,6 +154,7 @@ public final class MemoryBackend implements Backend {
 
   @Override
   public CompletionStage<WriteResult> write(String key, byte[] value, long expected) {
+    attempts++;
     if (value.length > configuredLimit) {
       return CompletableFuture.failedFuture(
           new StoreException(StoreException.Reason.TOO_LARGE, "it is too large"));

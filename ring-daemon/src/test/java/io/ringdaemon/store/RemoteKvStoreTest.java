@@ -497,7 +497,8 @@ class RemoteKvStoreTest extends RemoteStoreContract {
     written(forgotten);
     CompletableFuture<Stored> read = backend.read(KEY.name()).toCompletableFuture();
     until("it is read", read::isDone);
-    RingDesc ring = StoredForm.decode(RingCodec.INSTANCE, read.join().bytes().orElseThrow());
+    RingDesc ring =
+        RingCodec.INSTANCE.decode(StoredForm.decompress(read.join().bytes().orElseThrow()));
     assertThat(ring.content()).containsExactly("a", "b");
     assertThat(ring.instance("a").orElseThrow().tokens()).isEqualTo(Tokens.of(1, 2));
     assertThat(ring.instance("b").orElseThrow().tokens()).isEqualTo(Tokens.of(3));

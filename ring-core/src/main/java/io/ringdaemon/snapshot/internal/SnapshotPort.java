@@ -68,7 +68,7 @@ public final class SnapshotPort {
         member.deciderCommands(
             key + "/snapshot",
             courier,
-            new Executor(new Transfers<>(world, table)),
+            new Executor(table, new Transfers<>(world, table)),
             new Codec(),
             result -> RESULT_MEMORY);
   }
@@ -104,8 +104,13 @@ public final class SnapshotPort {
     commands.stop();
   }
 
-  private record Executor(Transfers<?> transfers)
+  private record Executor(SnapshotTable<?> table, Transfers<?> transfers)
       implements CommandForwarder.Executor<Step, SnapshotResult> {
+    @Override
+    public boolean runsOnAnyNode() {
+      return table.hasManyWriters();
+    }
+
     @Override
     public String version() {
       return "";

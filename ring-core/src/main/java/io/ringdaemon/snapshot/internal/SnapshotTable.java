@@ -29,6 +29,13 @@ public interface SnapshotTable<V> {
   /** One version that has all confirmed changes. Completes once all that it has is stored. */
   CompletionStage<V> committed();
 
+  /**
+   * Whether each node may change the table for now, although it could send its steps to the leader.
+   */
+  default boolean hasManyWriters() {
+    return false;
+  }
+
   /** Epochs and indexes follow Unix time in this unit. */
   TimeUnit unit();
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -23,11 +24,13 @@ public final class FencedStore implements KvStore {
   private final Loop loop;
   private final TableBackend backend;
   private final Liveness mesh;
+  private final SealedValues values;
   private final Map<String, Slot<?>> slots = new HashMap<>();
 
   private final class Slot<V> {
     private final Watchers<V> watchers = new Watchers<>(loop);
     private V value;
+    private Supplier<CompletionStage<?>> refresh = () -> CompletableFuture.completedFuture("");
 
     private Slot(V empty) {
       this.value = empty;
@@ -35,7 +38,8 @@ public final class FencedStore implements KvStore {
   }
 
   /** {@code mesh} says which daemons can be asked for their copies. */
-  public FencedStore(Loop loop, TableBackend backend, Liveness mesh) {
+  public FencedStore(Loop loop, TableBackend backend, Liveness mesh, SealedValues values) {
+    this.values = values;
     this.loop = loop;
     this.backend = backend;
     this.mesh = mesh;
@@ -47,6 +51,21 @@ public final class FencedStore implements KvStore {
 
   public Liveness mesh() {
     return mesh;
+  }
+
+  /** The plain values of the same etcd or Consul. */
+  public SealedValues values() {
+    return values;
+  }
+
+  /** Sets what {@link #latest} waits for. */
+  public void refreshBy(Key<?> key, Supplier<CompletionStage<?>> refresh) {
+    slot(key).refresh = refresh;
+  }
+
+  @Override
+  public <V extends Mergeable<V>> CompletionStage<V> latest(Key<V> key) {
+    return slot(key).refresh.get().thenApply(done -> get(key));
   }
 
   /** Replaces a copy, whether the new one is later or not. */

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -28,8 +29,24 @@ public interface TableBackend {
    *
    * @param guard a key that must still have {@code revision}; 0 means that it doesn't exist
    * @param changes the next value of each key; an empty one deletes it
+   * @param otherGuards further keys, each with the revision that it must have
    */
-  record Transaction(String guard, long revision, Map<String, Optional<byte[]>> changes) {}
+  record Transaction(
+      String guard,
+      long revision,
+      Map<String, Optional<byte[]>> changes,
+      Map<String, Long> otherGuards) {
+    public Transaction(String guard, long revision, Map<String, Optional<byte[]>> changes) {
+      this(guard, revision, changes, Map.of());
+    }
+
+    /** All of them. */
+    public Map<String, Long> guards() {
+      Map<String, Long> all = new TreeMap<>(otherGuards);
+      all.put(guard, revision);
+      return all;
+    }
+  }
 
   /** Reads these keys at one moment after the call. Those that don't exist are left out. */
   CompletionStage<Map<String, Value>> read(List<String> keys);

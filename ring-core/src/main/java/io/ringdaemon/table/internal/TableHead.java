@@ -3,7 +3,6 @@ package io.ringdaemon.table.internal;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringdaemon.kv.Codec;
-import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.MalformedValueException;
@@ -17,6 +16,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -42,8 +42,16 @@ public record TableHead(StoredHead record) implements SmallValue<TableHead> {
   /** A copy from before these terms counts as included. */
   static final int MAX_TERMS = 32;
 
-  /** A node that has missed changes of more entries reads the whole table. */
+  /**
+   * Earlier changes are in the <i>history</i>: copies of earlier heads, each of which leads to the
+   * one before.
+   */
   static final int MAX_CHANGES = 64;
+
+  /**
+   * The keys of the history are used in turn. A node that has missed more reads the whole table.
+   */
+  private static final int MAX_HISTORY = 128;
 
   /** The key of the head of the table at {@code table}. */
   public static Key<TableHead> key(String table) {
@@ -110,29 +118,56 @@ public record TableHead(StoredHead record) implements SmallValue<TableHead> {
     return true;
   }
 
-  /** The IDs of the entries that have changed since {@code earlier}; empty if that isn't known. */
-  public Optional<List<String>> changedSince(TableHead earlier) {
-    return earlier.isEmpty() || !includes(earlier) || earlier.sequence() < record.getChangesAfter()
-        ? Optional.empty()
-        : Optional.of(
-            record.getChangesList().stream()
-                .filter(change -> change.getSequence() > earlier.sequence())
-                .map(StoredChange::getId)
-                .toList());
+  /** The IDs of the entries that it lists as changed since {@code earlier}. */
+  public List<String> changedSince(TableHead earlier) {
+    return record.getChangesList().stream()
+        .filter(change -> change.getSequence() > earlier.sequence())
+        .map(StoredChange::getId)
+        .toList();
   }
 
-  /** Whether these are the entries that belong to this head. */
-  public boolean describes(EntryMap<?, ?> table) {
-    return record.getDigest() == digest(table);
+  /** Whether no other entries have changed since {@code earlier}, which it includes. */
+  public boolean listsAllSince(TableHead earlier) {
+    return earlier.sequence() >= record.getChangesAfter();
   }
 
-  private static long digest(EntryMap<?, ?> table) {
-    return table.entries().stream().mapToLong(entry -> Hashes.mixed(entry.hash())).sum();
+  /**
+   * Where the history of {@code table} has the head before this one. All have one length, because
+   * Consul reads by prefix.
+   */
+  public String historyKey(String table) {
+    return String.format(
+        Locale.ROOT, "%s/history/%03d", table, Math.floorMod(record.getArchived(), MAX_HISTORY));
   }
 
-  /** The head after a transaction of {@code term}, which changes some entries to {@code table}. */
-  public TableHead afterChange(long term, Collection<String> ids, EntryMap<?, ?> table) {
-    StoredHead.Builder next = next(term, table);
+  /** Whether {@code earlier} is the head that belongs at the {@link #historyKey}. */
+  public boolean follows(TableHead earlier) {
+    return record.getArchived() == earlier.record.getArchived() + 1
+        && includes(earlier)
+        && listsAllSince(earlier);
+  }
+
+  /** Whether the table replaces a value, which must have a {@link Seal}. */
+  public boolean isSealed() {
+    return record.getSealed() > 0;
+  }
+
+  /** {@code second}: the Unix time of the move; 0 if it is undone. */
+  public TableHead sealedAt(long second) {
+    return new TableHead(record.toBuilder().setSealed(second).build());
+  }
+
+  /** Whether the entries with this {@link TableDigest} belong to this head. */
+  public boolean describes(long digest) {
+    return record.getDigest() == digest;
+  }
+
+  /**
+   * The head after a transaction of {@code term}, which changes some entries. If it {@link
+   * #follows} this one, the transaction must add this one to the history.
+   */
+  public TableHead afterChange(long term, Collection<String> ids, long digest) {
+    StoredHead.Builder next = next(term, digest);
     record.getChangesList().stream()
         .filter(change -> !ids.contains(change.getId()))
         .forEach(next::addChanges);
@@ -140,12 +175,15 @@ public record TableHead(StoredHead record) implements SmallValue<TableHead> {
     while (next.getChangesCount() > MAX_CHANGES) {
       next.setChangesAfter(next.getChanges(0).getSequence()).removeChanges(0);
     }
+    if (next.getChangesAfter() > record.getArchivedSequence()) {
+      next.setArchived(record.getArchived() + 1).setArchivedSequence(sequence());
+    }
     return new TableHead(next.build());
   }
 
-  private StoredHead.Builder next(long term, EntryMap<?, ?> table) {
+  private StoredHead.Builder next(long term, long digest) {
     StoredHead.Builder next =
-        record.toBuilder().clearChanges().setSequence(sequence() + 1).setDigest(digest(table));
+        record.toBuilder().clearChanges().setSequence(sequence() + 1).setDigest(digest);
     if (isEmpty()) {
       next.setFounded(term);
     }

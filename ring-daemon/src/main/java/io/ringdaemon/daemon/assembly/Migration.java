@@ -78,6 +78,9 @@ public final class Migration {
 
   /** Writes all that {@code from} holds of the ring into {@code to}. Returns how many instances. */
   public static int copy(Side from, Side to, String ring) {
+    List.of(from, to)
+        .forEach(
+            side -> side.read(ring, RingValue.JOBS)); // fails on a seal, before anything is copied
     RingValue.ALL.forEach(value -> copy(from, to, ring, value));
     return from.read(ring, RingValue.INSTANCES).instances().size();
   }

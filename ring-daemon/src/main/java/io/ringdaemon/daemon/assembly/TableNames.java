@@ -5,6 +5,7 @@ import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
+import io.ringdaemon.job.JobMember;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -25,6 +26,8 @@ final class TableNames {
       if (gossips) {
         names.add(RingValue.JOBS.file(ring.ring()));
         names.add(ring.ring() + ".strong-locks");
+      } else if (config.memberlist().joinThroughStore()) {
+        names.add(ring.ring() + "." + JobMember.ENTRIES);
       }
       if (gossips && config.locks().enabled()) {
         names.add(RingValue.LOCKS.file(ring.ring()));

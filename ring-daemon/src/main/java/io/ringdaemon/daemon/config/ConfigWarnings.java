@@ -170,6 +170,17 @@ final class ConfigWarnings {
         forTimeout || speaksMemberlist() || ring.kvstore().store() != Store.MEMBERLIST,
         "etcd, Consul or memberlist.engine: memberlist",
         "heartbeat_period");
+    section.need(
+        config.memberlist().joinThroughStore()
+            && List.of(Store.ETCD, Store.CONSUL).contains(ring.kvstore().store()),
+        "memberlist.join_through_store: true, and kvstore.store: etcd or consul",
+        "health_from_mesh|jobs_as_entries");
+    if (ring.healthFromMesh()
+        && ring.heartbeatTimeout().compareTo(ring.heartbeatPeriod().multipliedBy(3)) < 0) {
+      section.warn(
+          "health_from_mesh",
+          "hosts can't wait for the leader's heartbeat, and write their own: set heartbeat_timeout to three times heartbeat_period or more");
+    }
     Section election = section.below("leader_election");
     if (ring.leaderElection().enabled()) {
       election.need(ring.register(), "register: true", "take_over_delay|min_visible|on_leader_.*");

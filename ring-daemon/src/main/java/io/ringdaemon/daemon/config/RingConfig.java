@@ -1,13 +1,16 @@
 package io.ringdaemon.daemon.config;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.ringdaemon.internal.StoreOption;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.token.HashFunction;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -29,6 +32,8 @@ public record RingConfig(
     Duration tokensObservePeriod,
     Duration heartbeatPeriod,
     Duration heartbeatTimeout,
+    boolean healthFromMesh,
+    boolean jobsAsEntries,
     int replicationFactor,
     boolean zoneAwarenessEnabled,
     String instanceId,
@@ -93,6 +98,21 @@ public record RingConfig(
   /** The key under which the value of the ring called {@code name} is stored. */
   public String storeKey(String name) {
     return kvstore.prefix() + (key.isEmpty() ? name : key);
+  }
+
+  /**
+   * Those that are set. They need a ring in etcd or Consul, and {@code
+   * memberlist.join_through_store}.
+   */
+  public Set<StoreOption> storeOptions() {
+    Set<StoreOption> set = EnumSet.noneOf(StoreOption.class);
+    if (healthFromMesh) {
+      set.add(StoreOption.HEALTH_FROM_MESH);
+    }
+    if (jobsAsEntries) {
+      set.add(StoreOption.JOBS_AS_ENTRIES);
+    }
+    return set;
   }
 
   /** The id under which this node registers. */

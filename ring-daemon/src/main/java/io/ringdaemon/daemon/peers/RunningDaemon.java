@@ -16,7 +16,7 @@ import java.util.OptionalLong;
  *
  * @param state what it announces, see {@link MeshState}
  * @param inMesh what gossip knows of it
- * @param wroteAt when this node last saw its entry change, in elapsed time; empty if it hasn't
+ * @param wroteAt when this node last saw it write its entry, in elapsed time; empty if it hasn't
  */
 record RunningDaemon(
     NodeLife node, long state, Fitness fitness, Liveness.State inMesh, OptionalLong wroteAt) {

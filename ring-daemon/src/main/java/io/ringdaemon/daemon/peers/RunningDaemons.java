@@ -36,7 +36,7 @@ final class RunningDaemons {
    * @param provenAt when it first wrote its entry after that
    */
   private record Seen(
-      RunningDaemon daemon, long timestamp, OptionalLong lostAt, OptionalLong provenAt) {}
+      RunningDaemon daemon, InstanceDesc entry, OptionalLong lostAt, OptionalLong provenAt) {}
 
   private final String self;
   private final Function<NodeLife, Liveness.State> mesh;
@@ -99,7 +99,7 @@ final class RunningDaemons {
     OptionalLong wroteAt =
         before == null
             ? OptionalLong.empty()
-            : entry.timestamp() > before.timestamp ? OptionalLong.of(now) : before.daemon.wroteAt();
+            : entry.isOwnWriteAfter(before.entry) ? OptionalLong.of(now) : before.daemon.wroteAt();
     return Optional.of(entry.origin().node())
         .filter(NodeLife::known)
         .or(() -> known.map(RunningDaemon::node).filter(node -> node.life() > 0))
@@ -111,16 +111,15 @@ final class RunningDaemons {
       RunningDaemon daemon, InstanceDesc entry, @Nullable Seen before, long now) {
     OptionalLong none = OptionalLong.empty();
     if (daemon.reached()) {
-      return new Seen(daemon, entry.timestamp(), none, none);
+      return new Seen(daemon, entry, none, none);
     }
     if (before == null || before.lostAt.isEmpty() || !before.daemon.node().equals(daemon.node())) {
-      return new Seen(daemon, entry.timestamp(), OptionalLong.of(now), none);
+      return new Seen(daemon, entry, OptionalLong.of(now), none);
     }
     boolean proves =
         before.provenAt.isEmpty()
             && daemon.wroteSince(before.lostAt.getAsLong() + LATE_WRITE.toNanos());
-    return new Seen(
-        daemon, entry.timestamp(), before.lostAt, proves ? daemon.wroteAt() : before.provenAt);
+    return new Seen(daemon, entry, before.lostAt, proves ? daemon.wroteAt() : before.provenAt);
   }
 
   /** The names of those that certainly run, although gossip hasn't reached them for a while. */

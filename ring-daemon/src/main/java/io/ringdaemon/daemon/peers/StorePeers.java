@@ -167,7 +167,7 @@ public final class StorePeers {
     Map<String, Entry> entries = new TreeMap<>();
     addresses.forEach(it -> entries.putAll(it.entries()));
     List<RunningDaemon> running =
-        daemons.update(member.ring().instances(), id -> nodeOf(id, entries), now);
+        daemons.update(member.storedRing().instances(), id -> nodeOf(id, entries), now);
     Set<String> reached = names(true);
     List<Dialer.Target> targets = targets(entries, running, reached);
     dialer.due(targets, joining.isEmpty() ? reached.size() : 0, now).forEach(this::call);
@@ -300,7 +300,11 @@ public final class StorePeers {
 
   private void apply(CutOffRule rule, List<RunningDaemon> running, long now) {
     Fitness fitness =
-        member.ring().instance(member.config().selfId()).map(Fitness::of).orElse(Fitness.NONE);
+        member
+            .storedRing()
+            .instance(member.config().selfId())
+            .map(Fitness::of)
+            .orElse(Fitness.NONE);
     rule.update(running, fitness, joining.isEmpty(), isDeaf(), now);
     member
         .election()

@@ -73,7 +73,7 @@ final class StoredAddresses {
   private int removals; // under way
 
   StoredAddresses(RemoteKvStore store, String ringKey, long now) {
-    this.map = store.map(ringKey + "/gossip/", CODEC, MAX_MEMORY);
+    this.map = store.mapOfHosts(ringKey + "/gossip/", CODEC, MAX_MEMORY);
     this.nextWrite = now;
     var unused = map.watch(changes -> changes.forEach(this::onChange));
   }

@@ -14,6 +14,7 @@ import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.election.Policy;
 import io.ringdaemon.internal.MeshState;
+import io.ringdaemon.internal.StoreOption;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.lifecycle.Lifecycler;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
@@ -203,7 +204,8 @@ public final class RingRuntime {
         new RingMember.Context(
             store.world(),
             store.store(),
-            store.liveness(node.gossip()),
+            store.liveness(
+                node.gossip(), storeOptions(node, ring).contains(StoreOption.HEALTH_FROM_MESH)),
             new TokensFile(node.dataDir(), tokens),
             new EpochFile(node.dataDir(), node.dataDir().resolve(name + ".epoch")),
             (peer, timeout) -> probe(node, peer, timeout),
@@ -236,7 +238,14 @@ public final class RingRuntime {
     if (joinsThroughStore(node, options)) {
       versions.put(MeshState.COMPONENT, MeshState.JOINING);
     }
+    versions.putAll(StoreOption.announcement(storeOptions(node, options)));
     return versions;
+  }
+
+  private static Set<StoreOption> storeOptions(NodeContext node, RingConfig options) {
+    return joinsThroughStore(node, options) && options.kvstore().store() != Store.MULTI
+        ? options.storeOptions()
+        : Set.of();
   }
 
   private static boolean joinsThroughStore(NodeContext node, RingConfig options) {

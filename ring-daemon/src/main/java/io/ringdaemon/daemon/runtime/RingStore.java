@@ -83,7 +83,12 @@ public record RingStore(
             lock,
             table -> reportRestore("the table " + table + ", which the leader writes back"),
             what -> remote.damageNote(key).add(what, local.now()));
-    return new FencedStore(local.loop(), backend, mesh);
+    return new FencedStore(local.loop(), backend, mesh, remote);
+  }
+
+  /** Whether the ring's jobs have left their one value, as far as this node has read it. */
+  public boolean hasSealedJobs() {
+    return remotes().stream().anyMatch(remote -> remote.isSealed(RingValue.JOBS.key(key)));
   }
 
   /** The etcd or Consul that has the ring; both while it moves from one to the other. */
@@ -96,10 +101,10 @@ public record RingStore(
    * What is known of the nodes behind the ring's entries. {@code peers}: this daemon's gossip, for
    * any ring.
    */
-  Liveness liveness(Optional<Gossip> peers) {
+  Liveness liveness(Optional<Gossip> peers, boolean healthFromMesh) {
     if (gossip.isEmpty()) {
       return peers
-          .<Liveness>map(it -> new InStore(it.store().liveness()))
+          .<Liveness>map(it -> new InStore(it.store().liveness(), healthFromMesh))
           .orElse(Liveness.unknown());
     }
     Liveness mesh = gossip.get().liveness();
@@ -107,7 +112,12 @@ public record RingStore(
   }
 
   /** Only heartbeats count while they arrive. */
-  private record InStore(Liveness mesh) implements Liveness {
+  private record InStore(Liveness mesh, boolean healthFromMesh) implements Liveness {
+    @Override
+    public Optional<Liveness> healthMesh() {
+      return Optional.of(mesh).filter(any -> healthFromMesh);
+    }
+
     @Override
     public Report of(NodeLife node) {
       return Report.UNKNOWN;

@@ -10,6 +10,7 @@ import io.ringdaemon.daemon.config.Secret;
 import io.ringdaemon.daemon.config.StoreSpec;
 import io.ringdaemon.daemon.setup.SetupFiles.Entry;
 import io.ringdaemon.daemon.setup.SetupFiles.Reader;
+import io.ringdaemon.internal.StoreOption;
 import io.ringdaemon.time.GoDuration;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -19,7 +20,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The etcd or Consul that keeps a cluster's ring, and all that a host needs to use it. It holds the
@@ -32,12 +37,12 @@ record ClusterStore(
     String prefix,
     Map<Access, String> access,
     Duration heartbeatPeriod,
-    Duration heartbeatTimeout) {
+    Duration heartbeatTimeout,
+    Set<StoreOption> options) {
   static final String DEFAULT_PREFIX = "collectors/";
 
   /*
-   * Each heartbeat rewrites the whole ring, so a store's history grows with the square of the hosts.
-   * With these values 100 hosts fit: see docs/stores.md, "Growth", and StoreBudgetTest.
+   * Each heartbeat rewrites the whole ring, so the ring must be small, and heartbeats rare: see docs/stores.md, "Growth", and StoreBudgetTest.
    * The Helm chart has the same.
    */
   static final int NUM_TOKENS = 128;
@@ -87,7 +92,13 @@ record ClusterStore(
 
   /** For a new cluster, still without TLS and credentials. */
   static ClusterStore at(StoreSpec address, String prefix) {
-    return new ClusterStore(address, prefix, Map.of(), HEARTBEAT_PERIOD, HEARTBEAT_TIMEOUT);
+    return new ClusterStore(
+        address,
+        prefix,
+        Map.of(),
+        HEARTBEAT_PERIOD,
+        HEARTBEAT_TIMEOUT,
+        Set.of(StoreOption.values()));
   }
 
   /** The store of a configured ring. Reads its files. */
@@ -122,7 +133,8 @@ record ClusterStore(
         kvstore.prefix(),
         access,
         ring.heartbeatPeriod(),
-        ring.heartbeatTimeout());
+        ring.heartbeatTimeout(),
+        ring.storeOptions());
   }
 
   /** The settings that turn TLS on. Reads the files; an empty path or name means "not given". */
@@ -143,7 +155,7 @@ record ClusterStore(
     Map<Access, String> all = new EnumMap<>(Access.class);
     all.putAll(access);
     all.putAll(changed);
-    return new ClusterStore(other, prefix, all, heartbeatPeriod, heartbeatTimeout);
+    return new ClusterStore(other, prefix, all, heartbeatPeriod, heartbeatTimeout, options);
   }
 
   boolean isEtcd() {
@@ -187,6 +199,7 @@ record ClusterStore(
     List<String> lines = new ArrayList<>();
     lines.add("    heartbeat_period: " + GoDuration.print(heartbeatPeriod));
     lines.add("    heartbeat_timeout: " + GoDuration.print(heartbeatTimeout));
+    optionWords().forEach(option -> lines.add("    " + option + ": true"));
     lines.add("    kvstore:");
     lines.add("      store: " + address.store().word());
     lines.add("      prefix: " + quoted(prefix));
@@ -203,12 +216,22 @@ record ClusterStore(
     return lines;
   }
 
-  /** Its fields of the join token. */
+  private List<String> optionWords() {
+    return options.stream().sorted().map(StoreOption::word).toList();
+  }
+
+  /**
+   * Its fields of the join token. Releases without the options skip unknown fields, so a token with
+   * options lacks "heartbeat", which they require.
+   */
   List<String> fields() {
     List<String> fields = new ArrayList<>();
     fields.add("store=" + address);
     fields.add("prefix=" + URLEncoder.encode(prefix, UTF_8));
-    fields.add("heartbeat=" + GoDuration.print(heartbeatPeriod));
+    fields.add((options.isEmpty() ? "heartbeat=" : "period=") + GoDuration.print(heartbeatPeriod));
+    if (!options.isEmpty()) {
+      fields.add("options=" + String.join(",", optionWords()));
+    }
     fields.add("timeout=" + GoDuration.print(heartbeatTimeout));
     access.forEach(
         (setting, text) -> fields.add(setting.field + "=" + URLEncoder.encode(text, UTF_8)));
@@ -226,8 +249,12 @@ record ClusterStore(
             .orElseThrow(IllegalArgumentException::new),
         URLDecoder.decode(fields.getOrDefault("prefix", ""), UTF_8),
         access,
-        duration(fields.getOrDefault("heartbeat", "")),
-        duration(fields.getOrDefault("timeout", "")));
+        duration(fields.getOrDefault(fields.containsKey("options") ? "period" : "heartbeat", "")),
+        duration(fields.getOrDefault("timeout", "")),
+        Stream.ofNullable(fields.get("options"))
+            .flatMap(words -> Stream.of(words.split(",", -1)))
+            .map(word -> StoreOption.valueOf(word.toUpperCase(Locale.ROOT)))
+            .collect(Collectors.toSet()));
   }
 
   private static Duration duration(String text) {

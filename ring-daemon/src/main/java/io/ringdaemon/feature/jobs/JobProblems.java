@@ -5,6 +5,7 @@ import io.ringdaemon.daemon.runtime.ShortLeases;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobStatus;
 import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.ring.Instance;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.health.Wording;
@@ -156,11 +157,13 @@ final class JobProblems {
         "Fix data_dir.");
   }
 
-  /** In etcd and Consul a service is renewed without a leader. */
+  /** While the jobs are one value in etcd or Consul, a service is renewed without a leader. */
   private static Optional<Finding> shortLeases(JobRing ring, List<JobView> jobs) {
     return ring.ring()
         .majority()
-        .map(it -> ShortLeases.withVoters(it.patience()).stoppingEarly(LeaseTimes.TERM_BEFORE_END))
+        .map(it -> ShortLeases.withVoters(it.patience()))
+        .or(() -> ring.member().filter(JobMember::hasMoved).map(any -> ShortLeases.inStore()))
+        .map(it -> it.stoppingEarly(LeaseTimes.TERM_BEFORE_END))
         .flatMap(
             tooShort ->
                 tooShort.warning(
@@ -177,6 +180,12 @@ final class JobProblems {
   static List<Finding> ofRing(JobRing ring, List<JobView> jobs) {
     List<Finding> problems = new ArrayList<>();
     shortLeases(ring, jobs).ifPresent(problems::add);
+    ring.member()
+        .map(JobMember::leftOut)
+        .filter(names -> !names.isEmpty())
+        .map(JobProblems::leftOut)
+        .ifPresent(problems::add);
+    otherPrograms(ring).ifPresent(problems::add);
     ring.file()
         .flatMap(TableFile::failure)
         .ifPresent(
@@ -185,7 +194,9 @@ final class JobProblems {
                     warning(
                         "not saved",
                         "Jobs can't be saved: " + why + ".",
-                        "Without voters they can run twice if all daemons restart. With voters none begins unless most can save it.",
+                        !ring.isGossiped()
+                            ? "This host has no current copy for a restore of the store."
+                            : "Without voters they can run twice if all daemons restart. With voters none begins unless most can save it.",
                         "Fix data_dir.")));
     if (ring.file().filter(it -> it.usesReserve() && it.failure().isEmpty()).isPresent()) {
       problems.add(
@@ -204,8 +215,36 @@ final class JobProblems {
                         "waiting",
                         "Jobs wait, because " + why + ".",
                         "None begins until then.",
-                        "Start the missing voters, and check their data_dir: see docs/jobs.md.")));
+                        !ring.isGossiped()
+                            ? "Check the store: see docs/stores.md."
+                            : "Start the missing voters, and check their data_dir: see docs/jobs.md.")));
     return problems;
+  }
+
+  private static Optional<Finding> otherPrograms(JobRing ring) {
+    List<String> names =
+        ring.ring().ring().instances().stream()
+            .filter(one -> !one.desc().ofRingDaemon() && !one.health().down())
+            .map(Instance::id)
+            .toList();
+    return ring.member()
+        .filter(it -> it.hasMoved() && !names.isEmpty())
+        .map(
+            any ->
+                warning(
+                    "shared ring",
+                    "Other programs write the ring %s, whose jobs are entries: %s."
+                        .formatted(ring.name(), Wording.names(names)),
+                    "Their writes drop the leader's node from the ring, so jobs can't reach it, and services stop.",
+                    "Remove jobs_as_entries, and run \"ring-daemon jobs --fold\" on the leader's host: see docs/stores.md."));
+  }
+
+  private static Finding leftOut(List<String> names) {
+    return warning(
+        "older daemons",
+        "These daemons can't use jobs that are entries in the store: " + Wording.names(names) + ".",
+        "No job runs on their hosts, and the others don't let them lead.",
+        "Upgrade them, and set memberlist.join_through_store. Or go back with \"ring-daemon jobs --fold\": see docs/stores.md.");
   }
 
   private static Finding warning(String label, String what, String effect, String action) {

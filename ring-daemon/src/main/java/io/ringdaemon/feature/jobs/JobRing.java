@@ -7,7 +7,6 @@ import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.election.Leadership;
-import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobTable;
@@ -17,6 +16,7 @@ import io.ringdaemon.member.RingMember;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.table.SavedTable;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.internal.FencedStore;
 import io.ringdaemon.table.internal.log.TableFormat;
 import java.util.Optional;
 
@@ -48,7 +48,14 @@ record JobRing(
           ring, place.store(), Optional.empty(), Optional.empty(), Optional.empty(), NO_RING);
     }
     String name = RingValue.JOBS.file(place.ring());
-    Optional<TableFile<JobTable>> file = place.gossip().map(any -> openFile(node, name, votes));
+    Optional<KvStore> led = runtime.leaderTables();
+    Optional<TableFile<JobTable>> file =
+        place.gossip().isPresent()
+            ? Optional.of(openFile(node, name, votes))
+            : led.map(
+                any ->
+                    openFile(node, place.ring() + "." + JobMember.ENTRIES, false)
+                        .withoutAgeLimit());
     TableDisk<JobTable> disk = file.isPresent() ? file.get() : TableDisk.none(JobTable.EMPTY);
     if (place.kvstore().store() == KvStoreConfig.Store.MULTI) {
       // Other hosts may still use the old store alone, or the new one already.
@@ -60,15 +67,16 @@ record JobRing(
               .formatted(place.ring());
       return new JobRing(ring, place.store(), Optional.empty(), file, moving, refusal);
     }
-    var courier = place.gossip().map(GossipKvStore::courier).orElse(null);
+    var courier = led.flatMap(any -> node.gossip()).map(it -> it.store().courier()).orElse(null);
+    KvStore store = led.orElse(place.store());
     JobMember member =
         node.create(
             () -> {
               file.ifPresent(TableFile::beginUse);
-              return new JobMember(place.world(), place.store(), node.self(), ring, courier, disk);
+              return new JobMember(place.world(), store, node.self(), ring, courier, disk);
             });
     return new JobRing(
-        ring, place.store(), Optional.of(member), file, Optional.empty(), runs ? "" : NO_RING);
+        ring, store, Optional.of(member), file, Optional.empty(), runs ? "" : NO_RING);
   }
 
   /** Reads the file, so it blocks. {@code awaited}: whether jobs will wait for this disk. */
@@ -88,6 +96,11 @@ record JobRing(
 
   String name() {
     return ring.ring().name();
+  }
+
+  /** Whether gossip keeps the jobs, alone or beside another store. */
+  boolean isGossiped() {
+    return file.isPresent() && !(store instanceof FencedStore);
   }
 
   /** That of its leader. Any thread. */

@@ -73,7 +73,7 @@ record JobRings(
         });
     List<LeftJobs> left = new CopyOnWriteArrayList<>();
     for (String name : saved) {
-      if (rings.stream().noneMatch(it -> it.name().equals(name) && it.file().isPresent())) {
+      if (rings.stream().noneMatch(it -> it.name().equals(name) && it.isGossiped())) {
         String file = RingValue.JOBS.file(name);
         JobRing.openFile(node, file, false)
             .atStart()
@@ -119,7 +119,7 @@ record JobRings(
             .watch(
                 key,
                 table -> {
-                  if (!table.jobs().isEmpty()) {
+                  if (!table.jobs().isEmpty() || place.hasSealedJobs()) {
                     used.complete(null);
                   }
                 });
@@ -218,11 +218,38 @@ record JobRings(
   void submit(JobRequest request, Duration wait, CompletableFuture<JobResult> answer) {
     if (rings.isEmpty()) {
       answer.completeExceptionally(HttpProblem.notFound(JobRing.NO_RING));
+    } else if (request.getVerb() == JobRequest.Verb.FOLD) {
+      fold(members().toList(), request, wait, answer);
     } else if (needsLatest(request)) {
       submitWithLatest(request, wait, answer);
     } else {
       submit(request, wait, answer, JobRings::known);
     }
+  }
+
+  /** One ring after the other, until one refuses. */
+  private static void fold(
+      List<JobMember> members,
+      JobRequest request,
+      Duration wait,
+      CompletableFuture<JobResult> answer) {
+    if (members.isEmpty()) {
+      answer.completeExceptionally(HttpProblem.notFound(JobRing.NO_RING));
+      return;
+    }
+    CompletableFuture<JobResult> first = new CompletableFuture<>();
+    members.get(0).submit(request, wait, first);
+    var unused =
+        first.whenComplete(
+            (result, failure) -> {
+              if (failure != null) {
+                answer.completeExceptionally(failure);
+              } else if (result.getDecision() == JobResult.Decision.GRANTED && members.size() > 1) {
+                fold(members.subList(1, members.size()), request, wait, answer);
+              } else {
+                answer.complete(result);
+              }
+            });
   }
 
   private static JobTable known(JobRing ring) {
@@ -299,7 +326,7 @@ record JobRings(
     return latest(ring.member(), ring.store().store())
         .thenCompose(
             table ->
-                table.job(job).getRemoved()
+                table.job(job).getRemoved() && !ring.store().hasSealedJobs()
                     ? CompletableFuture.completedFuture(table)
                     : unknown(ring.member()));
   }

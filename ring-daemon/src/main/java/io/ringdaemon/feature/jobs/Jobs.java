@@ -88,7 +88,7 @@ public final class Jobs implements Feature, SnapshotSource {
     return jobs.isEmpty()
             && refused.problems().isEmpty()
             && rings.leftJobs().isEmpty()
-            && rings.members().allMatch(it -> it.obstacle().isEmpty())
+            && rings.members().allMatch(it -> it.obstacle().isEmpty() && it.leftOut().isEmpty())
         ? Optional.empty()
         : Optional.of(summary(jobs));
   }
@@ -122,6 +122,9 @@ public final class Jobs implements Feature, SnapshotSource {
         .get("/jobs", request -> page(request).thenApply(page -> page.render(state, request)))
         .post("/jobs", api::fromPage)
         .get("/api/v1/jobs", HttpHandler.now(api::list))
+        .post(
+            "/api/v1/job-table/fold",
+            request -> api.change(request, JobMember.ENTRIES, JobRequest.Verb.FOLD))
         .get(job, HttpHandler.now(api::one))
         .on("GET", job + "/runs/{epoch}/stderr", Access.CHANGE, api::stderr)
         .on("DELETE", job, this::remove)

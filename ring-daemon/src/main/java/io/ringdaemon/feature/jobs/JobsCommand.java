@@ -45,12 +45,20 @@ public final class JobsCommand extends ClientCommand {
   @Option(names = "--remove", description = "Forget the job. It returns if a host asks for it.")
   private boolean remove;
 
+  @Option(
+      names = "--fold",
+      description = "In etcd and Consul: make all jobs one value again, as older releases need it.")
+  private boolean fold;
+
   @Override
   protected int ask(DaemonClient daemon) {
     String path = "/api/v1/jobs" + name.map(it -> "/" + PercentEncoding.encode(it)).orElse("");
     if (Stream.of(pause, resume, remove).filter(set -> set).count() > name.stream().count()) {
       throw new CommandFailure(
           ExitCode.USAGE, "Name a job, and use only one of --pause, --resume and --remove.");
+    }
+    if (fold) {
+      return fold(daemon);
     }
     if (remove) {
       daemon.change("DELETE", path, null).orFail();
@@ -87,6 +95,15 @@ public final class JobsCommand extends ClientCommand {
         new JobNotes(daemon, err()).printAll(body.path("jobs")); // scripts read a line per job
       }
     }
+    return ExitCode.OK;
+  }
+
+  private int fold(DaemonClient daemon) {
+    if (name.isPresent()) {
+      throw new CommandFailure(ExitCode.USAGE, "--fold is for all jobs. Leave out the name.");
+    }
+    daemon.change("POST", "/api/v1/job-table/fold", null).orFail();
+    err().println("The jobs are one value now.");
     return ExitCode.OK;
   }
 

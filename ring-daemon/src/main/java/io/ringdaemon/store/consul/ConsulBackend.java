@@ -74,6 +74,11 @@ public final class ConsulBackend implements Backend {
   }
 
   @Override
+  public CompletionStage<Boolean> hasRevision(String key, long revision) {
+    return ConsulTransaction.hasRevision(http, key, revision);
+  }
+
+  @Override
   public CompletionStage<Map<String, Stored>> readTogether(List<String> keys) {
     return ConsulTransaction.read(http, keys);
   }

@@ -1,11 +1,14 @@
 package io.ringdaemon.store.consul;
 
+import io.ringdaemon.store.StoreException;
 import io.ringdaemon.store.Stored;
 import io.ringdaemon.table.internal.TableBackend.Transaction;
+import io.ringdaemon.text.Failures;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -42,11 +45,7 @@ final class ConsulTransaction {
       ConsulHttp http, String lock, String session, Transaction transaction) {
     ConsulTransaction request = new ConsulTransaction();
     request.add("check-session", lock).put("Session", session);
-    if (transaction.revision() == 0) {
-      request.add("check-not-exists", transaction.guard());
-    } else {
-      request.add("check-index", transaction.guard()).put("Index", transaction.revision());
-    }
+    transaction.guards().forEach(request::check);
     transaction
         .changes()
         .forEach(
@@ -57,6 +56,28 @@ final class ConsulTransaction {
     return request
         .send(http, "")
         .thenApply(found -> found.getOrDefault(transaction.guard(), Stored.absent(0)).revision());
+  }
+
+  static CompletionStage<Boolean> hasRevision(ConsulHttp http, String key, long revision) {
+    ConsulTransaction request = new ConsulTransaction();
+    request.check(key, revision);
+    return request
+        .send(http, "")
+        .thenApply(found -> true)
+        .exceptionallyCompose(
+            failure ->
+                Failures.unwrapped(failure) instanceof StoreException refused
+                        && refused.reason() == StoreException.Reason.CONFLICTS
+                    ? CompletableFuture.completedFuture(false)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private void check(String key, long revision) {
+    if (revision == 0) {
+      add("check-not-exists", key);
+    } else {
+      add("check-index", key).put("Index", revision);
+    }
   }
 
   private ObjectNode add(String verb, String key) {

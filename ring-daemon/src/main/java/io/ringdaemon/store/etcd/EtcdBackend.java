@@ -117,6 +117,15 @@ public final class EtcdBackend implements EtcdStore {
   }
 
   @Override
+  public CompletionStage<Boolean> hasRevision(String key, long revision) {
+    return convert(
+        client
+            .getKVClient()
+            .get(EtcdClient.bytes(key), GetOption.builder().withKeysOnly(true).build()),
+        answer -> stored(answer).revision() == revision);
+  }
+
+  @Override
   public CompletionStage<Map<String, Stored>> readTogether(List<String> keys) {
     Op[] reads =
         keys.stream()

@@ -190,12 +190,14 @@ public final class EtcdLock extends StoreLock {
           client
               .getKVClient()
               .txn()
-              .If(
-                  new Cmp(key(), Cmp.Op.EQUAL, CmpTarget.createRevision(revision)),
-                  new Cmp(
-                      EtcdClient.bytes(transaction.guard()),
-                      Cmp.Op.EQUAL,
-                      CmpTarget.modRevision(transaction.revision())));
+              .If(new Cmp(key(), Cmp.Op.EQUAL, CmpTarget.createRevision(revision)));
+      transaction
+          .guards()
+          .forEach(
+              (guard, expected) ->
+                  txn.If(
+                      new Cmp(
+                          EtcdClient.bytes(guard), Cmp.Op.EQUAL, CmpTarget.modRevision(expected))));
       transaction
           .changes()
           .forEach(

@@ -312,6 +312,14 @@ rings:
     # their instances send heartbeats less often.
     heartbeat_timeout: 1m
 
+    # In etcd and Consul: gossip tells who is down, and the leader writes one heartbeat for all. Begins when all daemons of the ring
+    # have it. Needs memberlist.join_through_store, and a heartbeat_timeout of three periods or more. See docs/stores.md.
+    health_from_mesh: false
+
+    # In etcd and Consul: move the jobs from one value to a key each, which only the leader writes. Begins when all daemons of the ring
+    # have it, and lasts until "ring-daemon jobs --fold". Needs memberlist.join_through_store. See docs/stores.md.
+    jobs_as_entries: false
+
     # How many instances own each key, 1 to 100.
     replication_factor: 3
 

@@ -269,7 +269,8 @@ class UpgradeIT {
     }
     if (hasSnapshotsAndStores) {
       poolsInAStoreAndSnapshotsWorkInBothDirections();
-    } else if (hasInitAndRestarts) {
+    }
+    if (hasInitAndRestarts) {
       theTokenOfAStoreAsksForALaterVersion();
     }
   }

@@ -673,6 +673,30 @@ record Mutation(String name, String source, String text, String replacement, Str
               "Mark.NONE",
               "pool-storm-with-voters"),
           new Mutation(
+              "jobs: the seal overwrites a value that has changed",
+              CORE + "table/TableMove.java",
+              "Map.of(key.name(), value.revision())",
+              "Map.of()",
+              "jobs-move-beside-an-older-daemon"),
+          new Mutation(
+              "jobs: a node forgets the move",
+              CORE + "table/MovableTable.java",
+              "values.isSealed(key) || copy.head().isSealed()",
+              "values.isSealed(key)",
+              "jobs-move-and-are-restored"),
+          new Mutation(
+              "jobs: an older daemon may lead",
+              CORE + "job/JobKeeper.java",
+              "shared.isSealed() &&",
+              "false &&",
+              "jobs-move-beside-an-older-daemon"),
+          new Mutation(
+              "jobs: a leader doesn't wait for the one before",
+              CORE + "job/RunTimers.java",
+              "aloneFrom = until;",
+              "",
+              "jobs-move-and-a-lock-ends-early"),
+          new Mutation(
               "pools: each version restarts the timers",
               CORE + "pool/PoolWriter.java",
               "proposed = after;",

@@ -71,6 +71,7 @@ public final class Scenarios {
             FallbackStories.ALL,
             LostHostStories.ALL,
             StoreStories.ALL,
+            JobMoveStories.ALL,
             RegistrationStories.ALL)
         .flatMap(List::stream)
         .toList();

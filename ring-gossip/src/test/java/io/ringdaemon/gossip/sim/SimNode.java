@@ -9,6 +9,7 @@ import io.ringdaemon.gossip.replica.Message;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.gossip.wire.MessageCodec;
 import io.ringdaemon.internal.MeshState;
+import io.ringdaemon.internal.StoreOption;
 import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.kv.Codec;
@@ -96,7 +97,8 @@ public final class SimNode {
   private final Gauges gauges = new Gauges();
   private final GossipKvStore store;
   private final Optional<SimStore.Client> client;
-  private final KvStore poolStore;
+  private final KvStore tableStore;
+  private final boolean knowsOnlyValues;
   private final long diedWithEpoch;
   private final Optional<Tokens> diedWithTokens;
   private RingMember member;
@@ -116,6 +118,7 @@ public final class SimNode {
     this.sim = sim;
     this.name = name;
     this.disk = disk;
+    knowsOnlyValues = sim.withOnlyValues.contains(name);
     diedWithEpoch = disk.epoch().orElse(0);
     diedWithTokens = disk.tokens();
     loop = sim.time().node();
@@ -140,8 +143,10 @@ public final class SimNode {
             gauges,
             disk.clockStore());
     client = Optional.ofNullable(sim.store).map(it -> it.connect(name, loop));
-    poolStore =
-        client.<KvStore>map(it -> new FencedStore(loop, it, store.liveness())).orElse(store);
+    tableStore =
+        client
+            .<KvStore>map(it -> new FencedStore(loop, it, store.liveness(), it.values()))
+            .orElse(store);
   }
 
   void begin() {
@@ -188,7 +193,7 @@ public final class SimNode {
             Duration.ZERO,
             Duration.ofSeconds(2),
             true,
-            client.isPresent() ? Map.of(MeshState.COMPONENT, 1L) : Map.of());
+            versions());
     return new RingMember.Config(
         config.options(),
         RING.name(),
@@ -196,6 +201,17 @@ public final class SimNode {
         Optional.of(lifecycle).filter(any -> !sim.witnesses.contains(name)),
         Optional.of(config.election()),
         config.autoForget());
+  }
+
+  private Map<Long, Long> versions() {
+    Map<Long, Long> versions = new HashMap<>();
+    if (client.isPresent() && !knowsOnlyValues) {
+      versions.put(MeshState.COMPONENT, MeshState.JOINING);
+    }
+    if (sim.withJobEntries.contains(name)) {
+      versions.putAll(StoreOption.announcement(Set.of(StoreOption.JOBS_AS_ENTRIES)));
+    }
+    return versions;
   }
 
   private RingMember.Context surroundings() {
@@ -308,10 +324,10 @@ public final class SimNode {
               jobs =
                   new JobMember(
                       store.world(),
-                      store,
+                      knowsOnlyValues ? client.orElseThrow().values() : tableStore,
                       mesh.self().id(),
                       member,
-                      store.courier(),
+                      knowsOnlyValues ? null : store.courier(),
                       disk.jobDisk()));
     }
     return jobs;
@@ -331,7 +347,7 @@ public final class SimNode {
                   new PoolMember(
                       kind,
                       store.world(),
-                      poolStore,
+                      tableStore,
                       mesh.self().id(),
                       member,
                       store.courier(),

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +64,12 @@ public final class Simulation {
 
   /** If it is set, it has the leader's lock and the pools, in place of voters. */
   SimStore store;
+
+  /** With a store: the nodes that start with {@code jobs_as_entries}. */
+  final Set<String> withJobEntries = new HashSet<>();
+
+  /** With a store: the nodes that start like a release that keeps all jobs in one value. */
+  final Set<String> withOnlyValues = new HashSet<>();
 
   Set<String> witnesses = Set.of();
 

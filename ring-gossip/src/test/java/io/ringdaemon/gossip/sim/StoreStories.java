@@ -32,12 +32,12 @@ final class StoreStories {
     return sim.store;
   }
 
-  private static String leader(Simulation sim) {
+  static String leader(Simulation sim) {
     sim.runUntil(MINUTE, "a leader", () -> sim.agreedLeader().isPresent());
     return sim.agreedLeader().orElseThrow();
   }
 
-  private static List<String> others(int count, String host) {
+  static List<String> others(int count, String host) {
     return Simulation.names(count).stream().filter(it -> !it.equals(host)).toList();
   }
 

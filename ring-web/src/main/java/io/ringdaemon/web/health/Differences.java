@@ -1,6 +1,7 @@
 package io.ringdaemon.web.health;
 
 import io.ringdaemon.internal.MeshState;
+import io.ringdaemon.internal.StoreOption;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
@@ -34,6 +35,7 @@ final class Differences {
     Differences differences = new Differences(ring, self);
     differences.find();
     differences.meshOption(ring);
+    List.of(StoreOption.values()).forEach(option -> differences.storeOption(ring, option));
     return differences.findings;
   }
 
@@ -97,6 +99,18 @@ final class Differences {
                   .formatted(names(lacking)),
               "Registrations, pools and elections need it on every host of this ring.",
               "Set it on all hosts or on none, and restart those that you changed."));
+    }
+  }
+
+  private void storeOption(Ring ring, StoreOption option) {
+    List<Instance> lacking =
+        ring.instances().stream().filter(one -> !option.isIn(one.desc().versions())).toList();
+    if (lacking.size() < ring.instances().size()
+        && lacking.stream().allMatch(one -> one.desc().ofRingDaemon())) {
+      notice(
+          lacking,
+          "Other hosts have " + option.word() + ", but it is missing on %s.",
+          "It begins when all have it. Set it there and restart them, or forget those that are gone.");
     }
   }
 

@@ -1,4 +1,4 @@
-package io.ringdaemon.store;
+package io.ringdaemon.internal;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> one read at a time.
  */
-final class SharedRead<V> {
+public final class SharedRead<V> {
   private final Supplier<CompletionStage<V>> read;
   private boolean reading;
   private @Nullable CompletableFuture<V> next;
 
-  SharedRead(Supplier<CompletionStage<V>> read) {
+  public SharedRead(Supplier<CompletionStage<V>> read) {
     this.read = read;
   }
 
   /** Completes with the result of a read that begins after this call. */
-  CompletionStage<V> get() {
+  public CompletionStage<V> get() {
     CompletableFuture<V> result = next == null ? new CompletableFuture<>() : next;
     next = result;
     readNext();

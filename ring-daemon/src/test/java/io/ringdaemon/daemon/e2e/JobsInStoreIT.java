@@ -1,0 +1,194 @@
+package io.ringdaemon.daemon.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.FreePorts;
+import io.ringdaemon.Sample;
+import io.ringdaemon.daemon.cli.EmbeddedDaemon;
+import io.ringdaemon.daemon.cli.Outcome;
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.StoreProcess;
+import io.ringdaemon.gossip.wire.SnappyBlock;
+import io.ringdaemon.table.internal.Seal;
+import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Jobs as entries in a real etcd or Consul. {@code JobMoveStories} has the faults. */
+@Tag("slow")
+class JobsInStoreIT {
+  private static final Duration SOON = Duration.ofMinutes(3);
+  private static final Path ROOT = Path.of(System.getProperty("project.root"));
+  private static final String RING = "--set=rings.default.";
+  private static final String VALUE = StoreProcess.PREFIX + "default/jobs";
+
+  @TempDir Path folder;
+
+  private static List<String> options(StoreProcess store) {
+    return new ArrayList<>(store.settings().stream().map(it -> RING + "kvstore." + it).toList());
+  }
+
+  private static DaemonProcess start(
+      Cluster cluster, StoreProcess store, String name, boolean option) throws Exception {
+    List<String> options = options(store);
+    options.addAll(
+        List.of(
+            "--set=memberlist.join_through_store=true",
+            RING + "jobs_as_entries=" + option,
+            RING + "health_from_mesh=" + option,
+            RING + "num_tokens=2048"));
+    return cluster.add(name, DaemonProcess.freePort(), options);
+  }
+
+  private static void restart(Cluster cluster, StoreProcess store, boolean option, String... names)
+      throws Exception {
+    for (String name : names) {
+      DaemonProcess old = cluster.node(name);
+      old.terminate();
+      assertThat(old.end()).isZero();
+      cluster.nodes.remove(old);
+      start(cluster, store, name, option);
+      cluster.settled(cluster.nodes, SOON);
+    }
+  }
+
+  private static String ask(DaemonProcess node, String job, String wait) throws Exception {
+    return node.ask(
+            node.to("/api/v1/jobs/%s/begin?every=24h&wait=%s".formatted(job, wait))
+                .timeout(SOON)
+                .POST(HttpRequest.BodyPublishers.noBody()))
+        .map(answer -> answer.statusCode() + " " + answer.body())
+        .orElseThrow();
+  }
+
+  private static String begin(DaemonProcess node, String job) throws Exception {
+    return ask(node, job, "60s");
+  }
+
+  private static void assertHadTurns(Cluster cluster, String... jobs) throws Exception {
+    for (DaemonProcess node : cluster.nodes) {
+      for (String job : jobs) {
+        assertThat(begin(node, job)).contains("has had its turn");
+      }
+    }
+  }
+
+  private static boolean isSealed(StoreProcess store) throws Exception {
+    return store
+        .server()
+        .get(VALUE)
+        .filter(it -> Seal.matches(SnappyBlock.decompress(it, 1 << 20)))
+        .isPresent();
+  }
+
+  static List<String> stores() {
+    return Sample.of(List.of("etcd", "consul"), 2, 0);
+  }
+
+  @ParameterizedTest
+  @MethodSource("stores")
+  void jobsKeepTheirTurnsThroughTheMoveARestoreAndAFold(String kind) throws Exception {
+    try (StoreProcess store = StoreProcess.start(kind, folder);
+        Cluster cluster = EmbeddedDaemon.cluster(folder)) {
+      start(cluster, store, "one", false);
+      start(cluster, store, "two", true);
+      cluster.settled(cluster.nodes, SOON);
+      assertThat(begin(cluster.node("two"), "job-1")).startsWith("200");
+      assertThat(cluster.node("one").page("/api/v1/health"))
+          .contains("jobs_as_entries, but it is missing on one");
+      assertThat(isSealed(store)).isFalse();
+      store.server().snapshot(folder.resolve("backup"));
+
+      restart(cluster, store, true, "one");
+      DaemonProcess follower = cluster.others(cluster.leader()).get(0);
+      assertThat(begin(follower, "job-10")).startsWith("200");
+      assertThat(isSealed(store)).isTrue();
+      String url = kind + "://" + store.address();
+      assertThat(Outcome.of("migrate", "--from=" + url, "--to=" + url).err())
+          .contains("is sealed", "jobs --fold");
+
+      cluster.until(SOON, "both have a copy", () -> follower.status("/api/v1/jobs/job-10") == 200);
+      store.server().restore(folder.resolve("backup"));
+      assertHadTurns(cluster, "job-1", "job-10");
+      cluster.until(SOON, "it is sealed again", () -> isSealed(store));
+      cluster.until(
+          SOON,
+          "the restore is a warning",
+          () -> follower.page("/api/v1/health").contains("the table jobs"));
+
+      restart(cluster, store, false, "one", "two");
+      assertThat(begin(cluster.node("one"), "job-2")).startsWith("200");
+      assertThat(isSealed(store)).isTrue();
+      Commands.change(cluster.others(cluster.leader()).get(0), "jobs --fold");
+      assertThat(isSealed(store)).isFalse();
+      assertHadTurns(cluster, "job-1", "job-10", "job-2");
+    }
+  }
+
+  /** The first has no jobs. */
+  static List<String> releases() throws Exception {
+    return released("--list").lines().skip(1).toList();
+  }
+
+  private static String released(String argument) throws Exception {
+    Process process =
+        new ProcessBuilder(ROOT + "/scripts/released", argument)
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).isZero();
+    return output.strip();
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  @Tag("release")
+  @Tag("thorough")
+  void aReleaseLeavesTheSealAndTheLeadAloneAndUsesTheFoldedJobs(String release) throws Exception {
+    String launcher = released(release);
+    try (StoreProcess store = StoreProcess.start("etcd", folder);
+        Cluster cluster = EmbeddedDaemon.cluster(folder)) {
+      DaemonProcess mover = start(cluster, store, "present", true);
+      cluster.settled(cluster.nodes, SOON);
+      assertThat(begin(mover, "daily")).startsWith("200");
+      mover.terminate();
+      mover.end();
+      cluster.nodes.clear();
+
+      List<String> options = options(store);
+      options.add(RING + "num_tokens=16384"); // so it probably has the lowest
+      var older =
+          new DaemonProcess(
+              "older",
+              FreePorts.one(),
+              FreePorts.one(),
+              folder,
+              options,
+              command -> Stream.concat(Stream.of(launcher), command.stream().skip(1)).toList());
+      cluster.nodes.add(older);
+      cluster.until(SOON, "it leads alone", older::saysItLeads);
+      for (String job : List.of("daily", "other")) {
+        assertThat(ask(older, job, "1s")).startsWith("503").contains("is not a jobTable");
+      }
+      assertThat(isSealed(store)).isTrue();
+
+      DaemonProcess present = start(cluster, store, "present", false);
+      cluster.lasting(Duration.ofSeconds(8), "the present daemon leads", present::saysItLeads);
+      assertThat(present.page("/api/v1/health")).contains("entries in the store: older.");
+      assertThat(begin(present, "other")).startsWith("200");
+
+      Commands.change(present, "jobs --fold");
+      assertHadTurns(cluster, "daily", "other");
+      assertThat(begin(older, "third")).startsWith("200");
+    }
+  }
+}

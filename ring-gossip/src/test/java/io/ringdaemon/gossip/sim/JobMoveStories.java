@@ -1,0 +1,300 @@
+package io.ringdaemon.gossip.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.job.JobRules;
+import io.ringdaemon.proto.Job;
+import io.ringdaemon.proto.JobRequest;
+import io.ringdaemon.proto.JobRequest.Verb;
+import io.ringdaemon.proto.JobResult;
+import io.ringdaemon.proto.JobResult.Decision;
+import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.table.SimStore;
+import io.ringdaemon.table.internal.Seal;
+import io.ringdaemon.time.LeaseTimes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Jobs in etcd or Consul move from one value to entries, and back. A {@link Service} runs all the
+ * time. All cron jobs are daily, so none may be granted twice, and the table must keep each run.
+ */
+final class JobMoveStories {
+  static final List<Scenario> ALL =
+      List.of(
+          scenario("jobs-move-and-fold", JobMoveStories::moveAndFold),
+          scenario("jobs-move-beside-an-older-daemon", JobMoveStories::olderDaemon),
+          scenario("jobs-move-and-are-restored", JobMoveStories::restored),
+          scenario("jobs-move-and-a-lock-ends-early", JobMoveStories::lockEndsEarly));
+
+  private static final String VALUE = SimNode.RING.name() + "/jobs";
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final Simulation sim;
+  private final SimStore store;
+  private final List<String> hosts;
+  private final Service service;
+
+  /** The holders that were granted each job. */
+  private final Map<String, Set<String>> turns = new TreeMap<>();
+
+  private int holders;
+
+  private static Scenario scenario(String name, Consumer<JobMoveStories> story) {
+    return new Scenario(name, 3, (sim, count) -> story.accept(new JobMoveStories(sim, count)));
+  }
+
+  /** Begins with older daemons, and more jobs than two transactions take. */
+  private JobMoveStories(Simulation sim, int count) {
+    this.sim = sim;
+    this.store = new SimStore(sim.time());
+    this.hosts = Simulation.names(count);
+    this.service = new Service(sim, LeaseTimes.DEFAULT, Duration.ofSeconds(1));
+    sim.store = store;
+    sim.withOnlyValues.addAll(hosts);
+    hosts.forEach(service::start);
+    sim.runFor(Duration.ofSeconds(10));
+    for (int i = 0; i < 130; i++) {
+      askForTurn(anyHost(), "job-" + i);
+      sim.runFor(Duration.ofMillis(20));
+    }
+    sim.runFor(Duration.ofSeconds(5));
+  }
+
+  private void moveAndFold() {
+    askMeanwhile();
+    upgrade();
+    failDuringNextTransactions();
+    check(true);
+    assertThat(decide(Verb.FOLD, "all").getReason()).contains("still have jobs_as_entries");
+    long written = store.bytesWritten;
+    sim.runFor(Duration.ofSeconds(30));
+    assertThat(store.bytesWritten).as("what a running service writes").isEqualTo(written);
+
+    sim.withJobEntries.clear();
+    hosts.forEach(this::restart);
+    check(true);
+    askMeanwhile();
+    var unused =
+        JobStories.submit(sim.node(anyHost()), request(Verb.FOLD, "all").build(), Duration.ZERO);
+    failDuringNextTransactions();
+    assertThat(decide(Verb.FOLD, "all").getDecision()).isEqualTo(Decision.GRANTED);
+    check(false);
+    int starts = service.starts();
+    remove("job-1");
+    sim.runFor(Duration.ofSeconds(20));
+    assertThat(service.starts()).isEqualTo(starts);
+
+    upgrade();
+    check(true);
+    assertThat(store.restores).isEmpty();
+    assertThat(store.damages).isEmpty();
+  }
+
+  /** It returns before, during or after the move, and may have the lowest token. */
+  private void olderDaemon() {
+    String older = anyHost();
+    List<String> others = StoreStories.others(hosts.size(), older);
+    sim.node(older).leave();
+    sim.withJobEntries.addAll(others);
+    sim.withOnlyValues.removeAll(others);
+    others.forEach(this::restart);
+    store.delay = node -> Duration.ofMillis(node.equals(older) ? 2 : 100);
+    sim.runUntil(MINUTE, "the copy begins", () -> store.transactions > 0);
+    sim.runFor(Duration.ofMillis(sim.chance().nextInt(1_000)));
+    service.start(older);
+    for (int i = 0; i < 20; i++) {
+      String job = "late-" + i;
+      hosts.forEach(host -> askForTurn(host, job));
+      sim.runFor(Duration.ofMillis(100));
+    }
+    store.delay = node -> Duration.ofMillis(2);
+    sim.runFor(Duration.ofSeconds(20));
+    restart(StoreStories.leader(sim));
+    sim.runFor(MINUTE);
+    if (isSealed()) {
+      assertThat(sim.leading()).hasSize(1).doesNotContain(older);
+      assertThat(sim.node(others.get(0)).jobs().leftOut()).containsExactly(older);
+    }
+    assertThat(service.host()).isPresent();
+    upgrade();
+    check(true);
+  }
+
+  /**
+   * The store goes back to before the move, is emptied, or loses only the seal. The option may be
+   * gone by then.
+   */
+  private void restored() {
+    var before = store.snapshot();
+    upgrade();
+    askMeanwhile();
+    check(true);
+    remove("job-1");
+    decide(Verb.PAUSE, "job-2");
+    if (sim.chance().nextBoolean()) {
+      sim.withJobEntries.clear();
+      hosts.forEach(this::restart);
+    }
+    sim.runFor(Duration.ofSeconds(30));
+    switch (sim.chance().nextInt(4)) {
+      case 0 -> store.restore(Map.of(), false);
+      case 1 -> store.put(VALUE, Optional.empty());
+      case 2 -> store.put(VALUE, Optional.of(before.get(VALUE).bytes()));
+      default -> store.restore(before, sim.chance().nextBoolean());
+    }
+    if (sim.chance().nextBoolean()) {
+      sim.running().forEach(SimNode::kill);
+      sim.runFor(Duration.ofMillis(50));
+      hosts.forEach(service::start);
+    }
+    askAgain();
+    check(true);
+    assertThat(store.restores).contains("jobs");
+    assertThat(sim.node(anyHost()).jobs().table().job("job-2").getPaused()).isTrue();
+  }
+
+  /** The leader is cut off from all, and goes on renewing the service of its own host. */
+  private void lockEndsEarly() {
+    upgrade();
+    check(true);
+    String leader = StoreStories.leader(sim);
+    List<String> others = StoreStories.others(hosts.size(), leader);
+    others.forEach(host -> service.killHolder(host, Duration.ofSeconds(30)));
+    sim.runFor(Duration.ofSeconds(35));
+    assertThat(service.host()).contains(leader);
+    sim.mesh().cutBetween(List.of(leader), others);
+    sim.runFor(Duration.ofMillis(sim.chance().nextInt(8_000)));
+    store.cut.add(leader);
+    store.endLock();
+    sim.runFor(Duration.ofSeconds(40));
+    assertThat(service.host()).get().isIn(others);
+  }
+
+  private void upgrade() {
+    sim.withOnlyValues.clear();
+    sim.withJobEntries.addAll(hosts);
+    Scenarios.shuffled(sim, hosts).forEach(this::restart);
+  }
+
+  private void restart(String host) {
+    sim.runFor(Duration.ofSeconds(4));
+    sim.node(host).kill();
+    sim.runFor(Duration.ofMillis(200));
+    service.start(host);
+  }
+
+  /** The leader dies, loses its lock, or gets its answers too late. */
+  private void failDuringNextTransactions() {
+    int before = store.transactions;
+    store.delay = node -> Duration.ofMillis(60);
+    sim.runUntil(MINUTE, "a transaction", () -> store.transactions > before);
+    sim.runFor(Duration.ofMillis(sim.chance().nextInt(500)));
+    int fault = sim.chance().nextInt(3);
+    sim.tell("fault %d after %d transactions".formatted(fault, store.transactions - before));
+    switch (fault) {
+      case 0 -> List.copyOf(sim.leading()).forEach(host -> sim.node(host).kill());
+      case 1 -> store.endLock();
+      default -> store.delay = node -> Duration.ofMillis(1_100);
+    }
+    sim.runFor(Duration.ofMillis(sim.chance().nextInt(500, 9_000)));
+    store.delay = node -> Duration.ofMillis(2);
+    hosts.stream().filter(host -> !sim.node(host).running()).forEach(service::start);
+  }
+
+  /** For the next half minute, all hosts ask for two new jobs a second. */
+  private void askMeanwhile() {
+    for (int i = 0; i < 60; i++) {
+      String job = "new-" + holders++;
+      hosts.forEach(
+          host ->
+              sim.at(Duration.ofMillis(sim.chance().nextInt(30_000)), () -> askForTurn(host, job)));
+    }
+  }
+
+  private void askAgain() {
+    List.copyOf(turns.keySet()).forEach(job -> askForTurn(anyHost(), job));
+  }
+
+  private void askForTurn(String host, String job) {
+    JobRequest.Builder request = request(Verb.BEGIN, job).setEvery(Duration.ofDays(1).toMillis());
+    request.getRunBuilder().setHolder("h" + holders++).setState(JobRun.State.BEGUN);
+    turns.putIfAbsent(job, new TreeSet<>());
+    repeat(host, request.build(), new CompletableFuture<>())
+        .thenAccept(
+            result -> {
+              if (result.getDecision() == Decision.GRANTED) {
+                turns.get(job).add(request.getRun().getHolder());
+              }
+            });
+  }
+
+  /** Asks until there is a decision, also across restarts of the daemon, as the libraries do. */
+  private CompletionStage<JobResult> repeat(
+      String host, JobRequest request, CompletableFuture<JobResult> decided) {
+    if (!decided.isDone()) {
+      if (sim.node(host).running()) {
+        JobStories.submit(sim.node(host), request, Duration.ofSeconds(3))
+            .thenAccept(
+                result -> {
+                  if (result.getDecision() != Decision.WAIT) {
+                    decided.complete(result);
+                  }
+                });
+      }
+      sim.at(Duration.ofSeconds(4), () -> repeat(host, request, decided));
+    }
+    return decided;
+  }
+
+  private JobResult decide(Verb verb, String job) {
+    CompletableFuture<JobResult> decided = new CompletableFuture<>();
+    repeat(anyHost(), request(verb, job).build(), decided);
+    sim.runUntil(MINUTE, verb + " is decided", decided::isDone);
+    return decided.join();
+  }
+
+  private void remove(String job) {
+    assertThat(decide(Verb.REMOVE, job).getDecision()).isEqualTo(Decision.GRANTED);
+    turns.remove(job);
+  }
+
+  private static JobRequest.Builder request(Verb verb, String job) {
+    return JobRequest.newBuilder().setVerb(verb).setName(job);
+  }
+
+  private void check(boolean sealed) {
+    sim.runFor(MINUTE);
+    askAgain();
+    sim.runFor(Duration.ofSeconds(10));
+    assertThat(isSealed()).as("sealed").isEqualTo(sealed);
+    assertThat(service.host()).isPresent();
+    turns.forEach((job, granted) -> assertThat(granted).as("the runs of " + job).hasSize(1));
+    for (SimNode node : sim.running()) {
+      assertThat(
+              node.jobs().table().jobs().stream()
+                  .filter(job -> !JobRules.isService(job))
+                  .collect(
+                      Collectors.toMap(Job::getName, job -> Set.of(job.getRuns(0).getHolder()))))
+          .as("the jobs at " + node)
+          .containsExactlyInAnyOrderEntriesOf(turns);
+    }
+  }
+
+  private boolean isSealed() {
+    return Seal.matches(store.value(VALUE).bytes());
+  }
+
+  private String anyHost() {
+    return hosts.get(sim.chance().nextInt(hosts.size()));
+  }
+}
