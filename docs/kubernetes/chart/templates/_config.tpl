@@ -51,6 +51,12 @@ rings:
     num_tokens: 128
     heartbeat_period: 20s
     heartbeat_timeout: 1m
+    {{- if .Values.etcd.healthFromMesh }}
+    health_from_mesh: true
+    {{- end }}
+    {{- if .Values.etcd.jobsAsEntries }}
+    jobs_as_entries: true
+    {{- end }}
     {{- else }}
     num_tokens: 2048
     leader_election:
