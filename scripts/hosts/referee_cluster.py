@@ -301,10 +301,13 @@ class Cluster:
         self._lose_jobs_and_keys()
 
     def expect_restore(self, absent: Collection[RefereeHost]) -> None:
-        """Until the cluster has recovered, jobs and locks may go back. Lists may not, and a daemon must warn."""
+        """Until the cluster has recovered, locks may go back, and so may jobs if a host is absent. Lists may not, and a daemon must warn."""
         self._outvoted = absent
         self._was_restored = True
-        self._lose_jobs_and_keys()
+        if not absent and not any(it.needs_start("daemon") for it in self.hosts):
+            self._lose_keys()
+        else:
+            self._lose_jobs_and_keys()
 
     def lose_list(self) -> None:
         """No daemon that runs will know the latest list, so its items may rest until the referee has set it again."""
@@ -313,6 +316,9 @@ class Cluster:
 
     def _lose_jobs_and_keys(self) -> None:
         self.rules.without_jobs.add(time.time())
+        self._lose_keys()
+
+    def _lose_keys(self) -> None:
         (FOLDER / "confirmed").write_bytes(b"")  # see programs/primary.py
 
     @contextmanager
@@ -428,10 +434,10 @@ class Cluster:
         return bool(warnings)
 
     def _redo_edits(self, host: RefereeHost) -> None:
-        """Only those that a warning has named, or whose whole table was replaced. A restore excuses no list."""
+        """Only those that a warning has named, or whose whole table was replaced. A restore excuses no list or pause."""
         if re.search(r"cameras|pools\.replaced", self._losses) and self._lost_list(host):
             self.set_list(host, self.items)
-        if re.search(rf"{PAUSED_JOB}|jobs\.replaced|{RESTORE}", self._losses) and self._lost_pause(host):
+        if re.search(rf"{PAUSED_JOB}|(jobs|job-table)\.replaced", self._losses) and self._lost_pause(host):
             host.command("job", PAUSED_JOB, "--every=24h", "--now", "--", "true")
             self._set_pause(host)
         if re.search(rf"strong-locks\.replaced|{RESTORE}", self._losses) and self._lost_key(host):

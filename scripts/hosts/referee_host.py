@@ -39,7 +39,7 @@ LOCK_CLIENTS = {
 }
 WORKERS = ("go", "work")  # those that exit if their pool is unknown at their start
 CROWD = ["python3", "-B", str(SOURCES / "crowd.py")]
-TABLES = ("jobs", "pools", "elections", "large-pools", "pool-pieces", "strong-locks")
+TABLES = ("jobs", "job-table", "pools", "elections", "large-pools", "pool-pieces", "strong-locks")
 
 
 def build_programs() -> None:
@@ -134,6 +134,11 @@ class RefereeHost(Host):
     def set_log(self, has_log: bool) -> None:
         option, without = "\ntable_log: true\n", "\n# table_log\n"
         self.config.write_text(self.config.read_text().replace(*((without, option) if has_log else (option, without))))
+
+    def set_store_options(self, has_them: bool) -> None:
+        for name in ("health_from_mesh", "jobs_as_entries"):
+            option, without = f"    {name}: true\n", f"    # {name}\n"
+            self.config.write_text(self.config.read_text().replace(*((without, option) if has_them else (option, without))))
 
     def set_past(self, seconds: int) -> None:
         self.is_in_past = seconds > 0

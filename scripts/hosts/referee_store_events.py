@@ -7,11 +7,14 @@ import time
 from collections.abc import Callable
 from functools import partial
 
-from network import Host
+from network import PROGRAM, Host
 from referee_cluster import BALLAST, BrokenPromise, Cluster, say, warnings_in
-from referee_events import Events, draw_items
+from referee_events import Events, draw_items, release
 from referee_host import RefereeHost
 from referee_store import Consul, Store
+from waiting import until
+
+LAST_WITHOUT_JOB_ENTRIES = "a55a00f5"
 
 
 class StoreEvents(Events):
@@ -23,6 +26,8 @@ class StoreEvents(Events):
             "lose-peers": self.lose_peers,
             "full-store": self.full_store,
             "edit-store": self.edit_store,
+            "move-jobs": self.move_jobs,
+            "older-daemon": self.older_daemon,
             "long-outage": self.long_outage,
             "restore": self.restore,
             "restore-without-one": self.restore_without_one,
@@ -35,7 +40,51 @@ class StoreEvents(Events):
             own["replace-token"] = partial(self.replace_token, store)
         self._early = {"fill", *own}
         self.by_name |= own | {"wipe-all": self.wipe_all, "replace-host": self.replace_host}
-        del self.by_name["upgrade"]  # UpgradeIT has the upgrade in a store
+        del self.by_name["upgrade"]  # move-jobs has the upgrade in a store
+
+    def move_jobs(self) -> None:
+        """Folds the jobs, goes back to the release before the options, and upgrades again. A host fails during the move."""
+        cluster = self._cluster
+        if self._filled and isinstance(self._store, Consul):
+            say("  is left out: 10,000 jobs don't fit into one value")
+            return
+        for host in self._rollout():
+            restart(host, PROGRAM, has_options=False)
+        cluster.run(self._victim(), "jobs", "--fold")
+        for host in [] if self._filled else self._rollout():  # that release can't keep up with full tables
+            restart(host, release(LAST_WITHOUT_JOB_ENTRIES), has_options=False)
+        self._edit_without(None)
+        cluster.await_work()
+        for number, host in enumerate(self._rollout(), 1):
+            restart(host, PROGRAM, has_options=True)
+            if number == len(cluster.hosts):
+                self._kill_leader_when_it_sees(host)
+        self.older_daemon()  # its warning proves the move
+
+    def _kill_leader_when_it_sees(self, last: RefereeHost) -> None:
+        def lacks_option() -> bool:
+            return any("jobs_as_entries, but it is missing" in str(it.get("/health")) for it in self._others(last))
+
+        until("all daemons have the option", lambda: not lacks_option(), 120, pause=0.02)
+        self._kill(self._cluster.leading_host())
+        self._cluster.pause(self._chance.uniform(1, 12))
+        self._cluster.repair()
+
+    def older_daemon(self) -> None:
+        """One returns after the move. The others must name it, lead, and do all work."""
+        cluster = self._cluster
+        if self._filled:
+            say("  has no older daemon: that release can't keep up with full tables")
+            return
+        cluster.await_work()
+        older = self._victim()
+        say(f"  takes {older.name} back without a fold")
+        restart(older, release(LAST_WITHOUT_JOB_ENTRIES), has_options=False)
+        warning = f"entries in the store: {older.name}."
+        cluster.wait_out(lambda: next((f"{it.name} doesn't warn" for it in self._others(older) if warning not in str(it.get("/health"))), ""))
+        cluster.pause(25)
+        cluster.await_work(elsewhere={"lead": older})
+        restart(older, PROGRAM, has_options=True)
 
     def lose_member(self, fault: Callable[[Host], None]) -> None:
         """A follower and the leader, one after the other. Work must not rest, whatever the daemons say."""
@@ -188,6 +237,12 @@ class StoreEvents(Events):
             if not re.search(self._store.full_warning, said):
                 return f'the store is full, but "status" on {host.name} says: {said}'
         return ""
+
+
+def restart(host: RefereeHost, launcher: str, has_options: bool) -> None:
+    host.launcher = launcher
+    host.set_store_options(has_options)
+    host.restart_daemon()
 
 
 def kill(member: Host) -> None:
