@@ -40,6 +40,8 @@ final class FakeHost implements IgnoredEvents {
   private int incarnation;
   private long rumors;
   private boolean met;
+  private String partner =
+      ""; // the address of the daemon that it talks to; empty for the first one
 
   FakeHost(FakeHosts all, World world, Wire wire, int number, Hello.Builder common, int port) {
     this.all = all;
@@ -106,7 +108,13 @@ final class FakeHost implements IgnoredEvents {
 
   /** Asks the daemon for its metadata, as a node does before it adds a member. */
   void call(Hello daemon) {
+    turnTo(daemon.getAddress());
     send(swim().setCorrelationId(UUID.randomUUID().toString()).setMetadataRequest(member(daemon)));
+  }
+
+  FakeHost turnTo(String daemon) {
+    partner = daemon;
+    return this;
   }
 
   void ping() {
@@ -146,6 +154,7 @@ final class FakeHost implements IgnoredEvents {
 
   @Override
   public void frame(Link link, Hello daemon, Frame frame) {
+    turnTo(daemon.getAddress());
     all.count(frame.getSerializedSize() + FRAME_OVERHEAD, 0);
     switch (frame.getKindCase()) {
       case PROBE -> answer(link, frame.getProbe());
@@ -192,6 +201,7 @@ final class FakeHost implements IgnoredEvents {
   private void send(Link.Lane lane, Frame.Builder builder) {
     Frame frame = builder.build();
     Runnable written = () -> all.count(0, frame.getSerializedSize() + FRAME_OVERHEAD);
-    links.send(all.daemonAddress(), lane, frame, Wire.Delivery.of(written, why -> {}));
+    String daemon = partner.isEmpty() ? all.daemonAddress() : partner;
+    links.send(daemon, lane, frame, Wire.Delivery.of(written, why -> all.suspect(daemon)));
   }
 }

@@ -13,7 +13,10 @@ import io.ringdaemon.gossip.replica.Message;
 import io.ringdaemon.gossip.replica.Replica;
 import io.ringdaemon.gossip.replica.Update;
 import io.ringdaemon.gossip.wire.MessageCodec;
+import io.ringdaemon.gossip.wire.SnappyBlock;
+import io.ringdaemon.internal.MeshState;
 import io.ringdaemon.internal.ProtocolLevel;
+import io.ringdaemon.internal.StoreOption;
 import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.Hashes;
@@ -33,27 +36,32 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Simulates the other hosts of a large cluster, so that one real daemon can be measured among them.
  * Connections, encryption and state exchanges are the real ones, from one shared {@link Replica}.
- * Who calls the daemon, and when, is a model of hosts that run the daemon's own release.
+ * Who calls the daemon, and when, is a model of hosts that run the daemon's own release. Further
+ * daemons are answered and pinged, and get the news of each other.
  *
- * <p>Arguments: the file with the keys, the cluster label, the port, the number of hosts, and their
- * tokens. It prints one line of JSON when it listens, and one for each line of input: {@code join}
- * adds a host first, anything else only asks. It ends with its input. scripts/benchmarks/scale runs
- * it.
+ * <p>Arguments: the file with the keys, the cluster label, the port, the number of hosts, their
+ * tokens, and for a ring in etcd or Consul the file to write its value to. It prints one line of
+ * JSON when it listens, and one for each line of input: {@code join} adds a host first, anything
+ * else only asks. It ends with its input. scripts/benchmarks/scale runs it.
  */
 public final class FakeHosts {
   private static final Key<RingDesc> RING = new Key<>("collectors/default", RingCodec.INSTANCE);
@@ -82,7 +90,8 @@ public final class FakeHosts {
   private final int port;
   private final int tokens;
   private Hello daemon = Hello.getDefaultInstance(); // until it calls
-  private int daemonIncarnation;
+  private final Map<String, SwimRecord> daemons = new HashMap<>(); // by member ID
+
   private long changedAt;
   private long pingIntervals;
   private int comparing; // the index of the host that compares with the daemon
@@ -106,6 +115,10 @@ public final class FakeHosts {
       FakeHost host = all.listen(anHourAgo);
       all.add(host);
       entries.add(all.entry(host));
+    }
+    if (args.length > 5) {
+      Files.write(Path.of(args[5]), all.storedRing(entries));
+      entries.clear();
     }
     all.answer(
         () -> all.replica.accept(RING, RingDesc.of(entries), all.world.now().minusSeconds(600)));
@@ -165,6 +178,31 @@ public final class FakeHosts {
         .withTimestamp(second, 1);
   }
 
+  /**
+   * As hosts with the options of {@code init --store} have just written it. They never write again.
+   */
+  private byte[] storedRing(List<InstanceDesc> entries) {
+    Map<Long, Long> versions = new HashMap<>(entries.get(0).versions());
+    versions.putAll(StoreOption.announcement(Set.of(StoreOption.values())));
+    versions.putAll(
+        Map.of(
+            MeshState.COMPONENT,
+            MeshState.CONNECTED,
+            InstanceDesc.KEY_HASH,
+            1L,
+            InstanceDesc.REPLICATION,
+            6L,
+            InstanceDesc.LEADER_POLICY,
+            1L));
+    long now = world.now().getEpochSecond();
+    return SnappyBlock.compress(
+        RingCodec.INSTANCE.encode(
+            RingDesc.of(
+                entries.stream()
+                    .map(it -> it.withVersions(versions).withTimestamp(now, 1))
+                    .toList())));
+  }
+
   private void join(FakeHost host) {
     add(host);
     fromSomeHosts(other -> other.sendRumor(host.record(fewCalls())));
@@ -183,6 +221,9 @@ public final class FakeHosts {
    * The first connection is that to a seed. The news then reaches three times more in each round.
    */
   void onConnection(FakeHost seed, Hello caller) {
+    if (!daemons.containsKey(caller.getMemberId())) {
+      spread(SwimRecord.newBuilder().setMember(FakeHost.member(caller)).build());
+    }
     if (daemon.getAddress().isEmpty()) {
       daemon = caller;
       for (FakeHost host : hosts) {
@@ -221,7 +262,12 @@ public final class FakeHosts {
    * with one. One is hit.
    */
   private void everyPingInterval() {
-    Optional.of(any()).filter(FakeHost::hasMet).ifPresent(FakeHost::ping);
+    liveDaemons()
+        .forEach(
+            it ->
+                Optional.of(any())
+                    .filter(FakeHost::hasMet)
+                    .ifPresent(host -> host.turnTo(it.getMember().getAddress()).ping()));
     comparing = pingIntervals++ % 4 == 0 ? world.chance().nextInt(hosts.size()) : comparing;
     FakeHost host = hosts.get(comparing);
     if (host.hasMet() && world.nanoTime() - changedAt < COMPARE_AFTER_CHANGE.toNanos()) {
@@ -265,8 +311,14 @@ public final class FakeHosts {
   }
 
   void onRecord(SwimRecord record) {
-    if (record.getMember().getId().equals(daemon.getMemberId())) {
-      daemonIncarnation = Math.max(daemonIncarnation, record.getIncarnation());
+    SwimRecord known = daemons.get(record.getMember().getId());
+    if (known != null) {
+      if (Comparator.comparingInt(SwimRecord::getIncarnation)
+              .thenComparing(SwimRecord::getStatus)
+              .compare(record, known)
+          > 0) {
+        spread(record);
+      }
     } else if (record.getStatus() == SwimRecord.Status.SUSPECT) {
       hostAt(record.getMember().getAddress())
           .filter(host -> host.refute(record))
@@ -274,10 +326,36 @@ public final class FakeHosts {
     }
   }
 
+  /** A message to this daemon has failed. Any thread. */
+  void suspect(String address) {
+    loop.execute(
+        () ->
+            liveDaemons()
+                .filter(it -> it.getMember().getAddress().equals(address))
+                .findAny()
+                .ifPresent(
+                    it -> onRecord(it.toBuilder().setStatus(SwimRecord.Status.SUSPECT).build())));
+  }
+
+  private void spread(SwimRecord ofDaemon) {
+    daemons.put(ofDaemon.getMember().getId(), ofDaemon);
+    if (daemons.size() > 1) {
+      loop.after(
+          GOSSIP_INTERVAL,
+          () ->
+              liveDaemons()
+                  .forEach(it -> any().turnTo(it.getMember().getAddress()).sendRumor(ofDaemon)));
+    }
+  }
+
+  private Stream<SwimRecord> liveDaemons() {
+    return daemons.values().stream().filter(it -> it.getStatus() != SwimRecord.Status.DEAD);
+  }
+
   SwimSync table() {
     SwimSync.Builder table = SwimSync.newBuilder();
     hosts.forEach(host -> table.addRecords(host.record(daemon.getLargeClusters())));
-    table.addRecordsBuilder().setMember(FakeHost.member(daemon)).setIncarnation(daemonIncarnation);
+    liveDaemons().forEach(table::addRecords);
     return table.build();
   }
 
