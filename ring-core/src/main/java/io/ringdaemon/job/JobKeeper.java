@@ -106,9 +106,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
             world, store, self, member::ring, member::decider, member.majority());
     this.shared = SharedTable.open(context, courier, "jobs", key, disk, new TableOwner());
     this.room = new JobRoom(shared);
-    member
-        .election()
-        .ifPresent(it -> it.bar(instance -> shared.isSealed() && JobMove.needsValue(instance)));
+    member.election().ifPresent(it -> it.bar(this::mustNotLead));
   }
 
   private final class TableOwner implements SharedTable.Owner<JobTable>, Movable<JobTable> {
@@ -153,6 +151,13 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     public boolean hasDataBefore(JobTable table, long epoch) {
       return table.jobs().stream().anyMatch(job -> job.getTerm() < epoch);
     }
+  }
+
+  /**
+   * A node that needs the value itself bars nobody, or a ring of such nodes would have no leader.
+   */
+  private boolean mustNotLead(Instance instance) {
+    return shared.isSealed() && !isOneValue() && JobMove.needsValue(instance);
   }
 
   void stop() {

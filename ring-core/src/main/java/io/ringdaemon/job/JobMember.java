@@ -77,6 +77,7 @@ public final class JobMember {
   private volatile JobTable table = JobTable.EMPTY;
   private volatile Set<String> unconfirmed = Set.of(); // by job and epoch
   private volatile double fullness;
+  private volatile boolean moved;
   private long heardEpoch; // of the latest leader
   private long heardSince; // when that leader was first heard, or heard again after a silence
   private boolean watching;
@@ -124,6 +125,7 @@ public final class JobMember {
             value -> {
               seeEdits(value);
               table = value;
+              moved = keeper.shared().isSealed();
               fullness = keeper.room().fullness(value);
               // Voters get the empty table before the first job, so that a lost disk shows.
               if (!value.entries().isEmpty() || member.majority().isPresent() || hasMoved()) {
@@ -173,7 +175,7 @@ public final class JobMember {
 
   /** Whether the jobs have moved to entries in etcd or Consul. Any thread. */
   public boolean hasMoved() {
-    return keeper.shared().isSealed();
+    return moved;
   }
 
   /**

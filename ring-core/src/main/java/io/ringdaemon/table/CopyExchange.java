@@ -25,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,9 @@ final class CopyExchange<V extends EntryMap<?, V>> {
 
   private static final long MAX_FETCH_PAUSE = Duration.ofSeconds(15).toNanos();
   private static final int PART = 128 << 10;
+
+  /** To connect to 1,000 daemons at once takes a leader so long that it steps down. */
+  private static final int MAX_ASKED = 50;
 
   record Offer(NodeLife node, TableHead head) {}
 
@@ -141,8 +146,7 @@ final class CopyExchange<V extends EntryMap<?, V>> {
     Search searching = search;
     if (searching != null) {
       List<NodeLife> awaited =
-          context.ring().get().instances().stream()
-              .filter(this::mayAnswer)
+          toAsk()
               .map(instance -> instance.desc().origin().node())
               .filter(node -> !searching.answered.contains(node))
               .toList();
@@ -161,6 +165,15 @@ final class CopyExchange<V extends EntryMap<?, V>> {
           fetching.offer.node,
           CopyMessage.newBuilder().setId(fetching.id).setFetch(fetching.cursor.from()));
     }
+  }
+
+  /**
+   * Of a large ring, an even sample. All tables take the same one, and so share the connections.
+   */
+  private Stream<Instance> toAsk() {
+    List<Instance> all = context.ring().get().instances().stream().filter(this::mayAnswer).toList();
+    int count = Math.min(all.size(), MAX_ASKED);
+    return IntStream.range(0, count).mapToObj(i -> all.get(i * all.size() / count));
   }
 
   /** A daemon that the mesh hasn't met may be running, unless its heartbeats have stopped. */

@@ -59,6 +59,8 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   private static final long PURGE_INTERVAL = Duration.ofMinutes(1).toNanos();
   private static final Duration TOMBSTONE_AGE = Duration.ofDays(1);
   private static final int MAX_TOMBSTONES = 500;
+  private static final int SMALL_RING = 50;
+  private static final long READ_PAUSE_FOR_EACH_DAEMON = Duration.ofMillis(1).toNanos();
 
   /**
    * Lets a {@link MovableTable} decide whether terms begin, and write before they serve. The
@@ -99,6 +101,7 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   private boolean refreshing;
   private boolean storeIsBehind; // the copy, at the last read
   private long offeredAt;
+  private long readAt;
 
   private @Nullable Restore restore;
   private boolean tickScheduled;
@@ -180,6 +183,7 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
     this.world = context.world();
     this.backend = store.backend();
     this.kind = kind;
+    this.readAt = world.nanoTime();
     this.owner = owner;
     this.keys = copy.keys();
     this.copy = copy;
@@ -503,7 +507,7 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
     TableHead shown = watched;
     Progress progress = progress();
     boolean busy = refreshing || isStarting() || batches.sent().isPresent();
-    if (shown == null || busy || !batches.mayRetry()) {
+    if (shown == null || busy || !batches.mayRetry() || hasJustRead()) {
       return;
     }
     watched = null;
@@ -512,10 +516,11 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
       return;
     }
     refreshing = true;
+    readAt = world.nanoTime();
     Position before = progress == null ? null : progress.position;
-    copy.refresh()
+    copy.catchUp()
         .whenComplete(
-            (stored, failed) -> {
+            (found, failed) -> {
               refreshing = false;
               if (failed != null) {
                 watched = watched == null ? shown : watched;
@@ -525,6 +530,12 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
                 onFailure("this daemon can't read the table: ", failed);
                 return;
               }
+              if (found.isEmpty()) {
+                watched = watched == null ? shown : watched;
+                tick();
+                return;
+              }
+              Position stored = found.get();
               storeIsBehind = stored.head().isBehind(copy.head());
               if (progress != null
                   && serves(progress)
@@ -535,6 +546,16 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
               }
               tick();
             });
+  }
+
+  /**
+   * Otherwise each transaction of a busy leader would cause reads by all daemons of a large ring.
+   */
+  private boolean hasJustRead() {
+    int daemons = context.ring().get().instances().size();
+    return term == null
+        && daemons > SMALL_RING
+        && world.nanoTime() - readAt < daemons * READ_PAUSE_FOR_EACH_DAEMON;
   }
 
   private void purge(Progress progress, long now) {

@@ -69,7 +69,7 @@ final class MovableTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   private final List<KvStore.Watch> watches;
   private Optional<Fold<V>> fold = Optional.empty();
   private boolean peerKnowsMove; // as this leader was told; until it has asked all peers
-  private volatile boolean sealed; // by the value or by the copy
+  private boolean sealed; // by the value or by the copy
   private volatile boolean led; // hasManyWriters was false at the last tick
 
   MovableTable(
@@ -104,9 +104,8 @@ final class MovableTable<V extends EntryMap<?, V>> implements SharedTable<V> {
     if (wasSealed && !sealed) {
       owner.onLeading(); // this node may write now, and hasn't seen what the leader kept in memory
     }
-    if (copy.head().isSealed() || !sealed) {
-      store.publish(key, sealed ? copy.snapshot().table() : values.get(key));
-    }
+    V other = sealed ? store.get(key) : values.get(key);
+    store.publish(key, copy.head().isSealed() ? copy.snapshot().table() : other);
   }
 
   private CompletionStage<?> refresh() {

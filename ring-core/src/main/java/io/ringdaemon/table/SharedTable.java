@@ -241,7 +241,7 @@ public interface SharedTable<V> {
 
   /**
    * Whether the table has moved from one value to entries, so that only nodes that know both can
-   * use it. Any thread.
+   * use it.
    */
   default boolean isSealed() {
     return false;

@@ -5,6 +5,7 @@ import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.table.internal.SealedValues;
 import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /** A table in a store that orders changes itself: each node applies rules by compare-and-set. */
 record StoreTable<V extends EntryMap<?, V>>(
@@ -101,6 +103,16 @@ record StoreTable<V extends EntryMap<?, V>>(
   @Override
   public CompletionStage<Void> sync() {
     return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public boolean isSealed() {
+    return values instanceof SealedValues own && own.isSealed(key);
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> fold(List<UnaryOperator<V>> forms) {
+    return store.cas(key, same -> same).thenApply(unsealed -> Optional.empty()); // fails on a seal
   }
 
   @Override

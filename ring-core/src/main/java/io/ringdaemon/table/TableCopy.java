@@ -67,8 +67,8 @@ final class TableCopy<V extends EntryMap<?, V>> {
             found -> found.map(CompletableFuture::completedStage).orElseGet(this::refresh));
   }
 
-  /** Completes when the copy has all that was stored before the call. */
-  CompletionStage<?> catchUp() {
+  /** Completes when the copy has all that was stored before the call; see {@link #read}. */
+  CompletionStage<Optional<Position>> catchUp() {
     return reads.get();
   }
 

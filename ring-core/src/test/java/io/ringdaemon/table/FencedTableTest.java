@@ -23,9 +23,11 @@ import io.ringdaemon.token.Tokens;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -107,6 +109,7 @@ class FencedTableTest extends SharedTableContract {
     private final Disk disk;
     private final SimStore.Client client;
     private final FencedStore copies;
+    private final Set<NodeLife> contacted = new HashSet<>();
     private SharedTable<RingDesc> table;
     private Receiver receiver;
     private boolean thinksItLeads;
@@ -156,6 +159,7 @@ class FencedTableTest extends SharedTableContract {
 
     @Override
     public void send(NodeLife to, String topic, byte[] message) {
+      contacted.add(to);
       Node other = nodes.get(Integer.parseInt(to.name()));
       assertThat(message.length).as("what a connection takes").isLessThan(256 << 10);
       other.loop.after(Duration.ofMillis(2), () -> other.receiver.received(self, message));
@@ -309,6 +313,24 @@ class FencedTableTest extends SharedTableContract {
 
     assertThat(nodes).map(Node::entries).containsOnly(500);
     assertThat(store.lists).isEqualTo(historyIsDamaged ? 1 : 0);
+  }
+
+  @Test
+  void inALargeRingTheLeaderAsksFiftyDaemonsAndFollowersReadInPauses() {
+    IntStream.range(3, 80).forEach(i -> nodes.add(new Node(i, 1, new Disk())));
+
+    Writer writer = writer(0);
+    done(writer.apply(add(1)));
+    Set<Integer> seen = new HashSet<>();
+    for (int i = 0; i < 20; i++) {
+      var unused = writer.apply(add(1));
+      runFor(0.02);
+      seen.add(nodes.get(1).entries());
+    }
+
+    assertThat(nodes.get(0).contacted).hasSize(50);
+    assertThat(seen).hasSizeLessThan(8);
+    assertAllHave(21);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.ringdaemon.table.internal;
 
-
 /**
  * What the owner of a table adds, so that it can move between one value and entries in etcd or
  * Consul. On the loop.

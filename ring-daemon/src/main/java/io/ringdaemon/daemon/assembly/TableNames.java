@@ -5,7 +5,6 @@ import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
-import io.ringdaemon.job.JobMember;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -27,7 +26,7 @@ final class TableNames {
         names.add(RingValue.JOBS.file(ring.ring()));
         names.add(ring.ring() + ".strong-locks");
       } else if (config.memberlist().joinThroughStore()) {
-        names.add(ring.ring() + "." + JobMember.ENTRIES);
+        names.add(RingValue.JOB_ENTRIES.file(ring.ring()));
       }
       if (gossips && config.locks().enabled()) {
         names.add(RingValue.LOCKS.file(ring.ring()));

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.runtime;
 import io.ringdaemon.election.LeaderRecord;
 import io.ringdaemon.election.LeaderRecordCodec;
 import io.ringdaemon.job.JobCodec;
+import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobTable;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.Key;
@@ -28,6 +29,13 @@ public record RingValue<V extends Mergeable<V>>(String name, Codec<V> codec) {
   public static final RingValue<LockTable> LOCKS =
       new RingValue<>("locks", LockTableCodec.INSTANCE);
   public static final RingValue<JobTable> JOBS = new RingValue<>("jobs", JobCodec.INSTANCE);
+
+  /**
+   * The jobs as entries in etcd or Consul. They are folded into {@link #JOBS} before they are
+   * copied.
+   */
+  public static final RingValue<JobTable> JOB_ENTRIES =
+      new RingValue<>(JobMember.ENTRIES, JobCodec.INSTANCE);
 
   /** Pools and elections can't be mirrored or copied, so they are in none of the lists. */
   public static final RingValue<PoolTable> POOLS = new RingValue<>("pools", PoolCodec.INSTANCE);

@@ -127,7 +127,8 @@ public final class StoreWarnings implements Feature {
                 Collections.max(lines.values()),
                 String.join("; ", lines.keySet())),
         "Only the leader may change these keys, so it undoes such changes from its copy.",
-        "Check your pools, and change them only with \"ring-daemon pool\". " + howToEnd(noted));
+        "Check your pools and jobs, and change them only with \"ring-daemon pool\" and \"jobs\". "
+            + howToEnd(noted));
   }
 
   private static String howToEnd(Noted noted) {

@@ -12,8 +12,10 @@ import io.ringdaemon.daemon.setup.SetupFiles.Entry;
 import io.ringdaemon.daemon.setup.SetupFiles.Reader;
 import io.ringdaemon.internal.StoreOption;
 import io.ringdaemon.time.GoDuration;
+import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,6 +158,25 @@ record ClusterStore(
     all.putAll(access);
     all.putAll(changed);
     return new ClusterStore(other, prefix, all, heartbeatPeriod, heartbeatTimeout, options);
+  }
+
+  /**
+   * Without the options that an existing configuration lacks. It is only searched, because it may
+   * be broken.
+   */
+  ClusterStore withOptionsOf(Path config) throws IOException {
+    if (!Files.exists(config)) {
+      return this;
+    }
+    List<String> lines =
+        new String(Files.readAllBytes(config), UTF_8).lines().map(String::strip).toList();
+    Set<StoreOption> kept =
+        options.stream()
+            .filter(
+                option ->
+                    lines.stream().anyMatch(line -> line.startsWith(option.word() + ": true")))
+            .collect(Collectors.toSet());
+    return new ClusterStore(address, prefix, access, heartbeatPeriod, heartbeatTimeout, kept);
   }
 
   boolean isEtcd() {

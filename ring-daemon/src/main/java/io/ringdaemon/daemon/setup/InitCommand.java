@@ -374,7 +374,10 @@ public final class InitCommand extends CliCommand {
     }
   }
 
-  /** A repetition keeps label, seeds and secrets. It works even if the configuration is broken. */
+  /**
+   * A repetition keeps label, seeds, secrets and the options of a store. It works even if the
+   * configuration is broken.
+   */
   private JoinToken ownToken(Installation installation) throws IOException {
     var files = new SetupFiles(installation);
     Path own = installation.dir();
@@ -383,7 +386,11 @@ public final class InitCommand extends CliCommand {
     if (store.hasUrl()) {
       ClusterStore given = store.create();
       return files.wasSetUpWith(given)
-          ? JoinToken.create(files.label(), secrets.get(), given, openPages)
+          ? JoinToken.create(
+              files.label(),
+              secrets.get(),
+              given.withOptionsOf(own.resolve(NodeSetup.CONFIG)),
+              openPages)
           : JoinToken.create(given, openPages);
     }
     List<String> listed = HostAddresses.parse(hosts);

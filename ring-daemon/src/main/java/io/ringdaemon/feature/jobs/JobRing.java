@@ -54,7 +54,7 @@ record JobRing(
             ? Optional.of(openFile(node, name, votes))
             : led.map(
                 any ->
-                    openFile(node, place.ring() + "." + JobMember.ENTRIES, false)
+                    openFile(node, RingValue.JOB_ENTRIES.file(place.ring()), false)
                         .withoutAgeLimit());
     TableDisk<JobTable> disk = file.isPresent() ? file.get() : TableDisk.none(JobTable.EMPTY);
     if (place.kvstore().store() == KvStoreConfig.Store.MULTI) {

@@ -138,7 +138,10 @@ final class InteropChecks implements AutoCloseable {
     return options;
   }
 
-  /** A daemon with one token beside Loki's compactor, greater than Loki's. */
+  /**
+   * A daemon with one token beside Loki's compactor, greater than Loki's. The options of {@code
+   * init} must change nothing there.
+   */
   private DaemonProcess registered(String name, List<String> more) throws Exception {
     long token = lokisToken() / 2 + (1L << 31) - cluster.nodes.size();
     Path tokens = folder.resolve(name + ".tokens");
@@ -150,7 +153,10 @@ final class InteropChecks implements AutoCloseable {
                 "key=compactor",
                 "num_tokens=1",
                 "tokens_file_path=" + tokens,
-                "heartbeat_period=1s"));
+                "heartbeat_period=1s",
+                "health_from_mesh=true",
+                "jobs_as_entries=true"));
+    options.add("--set=memberlist.join_through_store=true");
     options.addAll(more);
     DaemonProcess started = cluster.add(name, DaemonProcess.freePort(), options);
     cluster.until(START, name + " is ACTIVE", () -> looker.state(name).equals("ACTIVE"));

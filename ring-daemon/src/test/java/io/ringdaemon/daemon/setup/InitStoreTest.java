@@ -8,6 +8,7 @@ import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.RingConfig;
 import io.ringdaemon.gossip.wire.SnappyBlock;
+import io.ringdaemon.internal.StoreOption;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingCodec;
@@ -207,6 +208,14 @@ class InitStoreTest {
       assertThat(Outcome.of("rotate", "--begin", "--dir=" + dir()).code()).isZero();
       assertThat(token().secrets()).isNotEqualTo(first.secrets());
       assertThat(token().store()).isEqualTo(changed.store());
+
+      assertThat(token().store().orElseThrow().options()).containsOnly(StoreOption.values());
+      Path file = dir().resolve(NodeSetup.CONFIG);
+      Files.writeString(file, Files.readString(file).replace("    jobs_as_entries: true\n", ""));
+      assertThat(initAs(etcd, "root", "root").code()).isZero();
+      assertThat(token().store().orElseThrow().options())
+          .as("a repetition turns no option on")
+          .containsOnly(StoreOption.HEALTH_FROM_MESH);
     }
   }
 

@@ -8,6 +8,7 @@ import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.token.Tokens;
 import java.io.IOException;
@@ -34,12 +35,12 @@ class StoreBudgetTest {
   private final SplittableRandom chance = new SplittableRandom(1);
 
   /** As it is written, with names of 64 characters, IPv6 addresses and ten announcements. */
-  private int storedRing() {
+  private int storedRing(int hosts) {
     long now = 1_900_000_000;
     Map<Long, Long> versions = new HashMap<>();
     IntStream.range(0, 10).forEach(i -> versions.put(InstanceDesc.RINGS + i, chance.nextLong()));
     List<InstanceDesc> instances = new ArrayList<>();
-    for (int host = 0; host < HOSTS; host++) {
+    for (int host = 0; host < hosts; host++) {
       byte[] random = new byte[32];
       chance.nextBytes(random);
       String name = HexFormat.of().formatHex(random);
@@ -62,7 +63,7 @@ class StoreBudgetTest {
 
   @Test
   void theRingTakesAtMostAQuarterOfConsulsValue() {
-    assertThat(storedRing()).isBetween(HOSTS * ClusterStore.NUM_TOKENS * 4, CONSUL_VALUE / 4);
+    assertThat(storedRing(HOSTS)).isBetween(HOSTS * ClusterStore.NUM_TOKENS * 4, CONSUL_VALUE / 4);
   }
 
   /** etcd compacts once in each retention below an hour, so it has up to two of them. */
@@ -71,7 +72,14 @@ class StoreBudgetTest {
     Duration history = ClusterStore.RETENTION.multipliedBy(2);
     long heartbeats = HOSTS * history.dividedBy(ClusterStore.HEARTBEAT_PERIOD);
 
-    assertThat(heartbeats * (storedRing() + ETCD_PAGE)).isLessThan(ETCD_QUOTA / 3);
+    assertThat(heartbeats * (storedRing(HOSTS) + ETCD_PAGE)).isLessThan(ETCD_QUOTA / 3);
+  }
+
+  @Test
+  void theHostsOfTheLimitsFitEvenWithLongNames() {
+    assertThat((double) storedRing(500)).isLessThan(CONSUL_VALUE * ValueStore.SHARE_FOR_GROWTH);
+    assertThat((double) storedRing(1_500))
+        .isLessThan((3 * CONSUL_VALUE - ETCD_PAGE) * ValueStore.SHARE_FOR_GROWTH);
   }
 
   @Test

@@ -1,8 +1,10 @@
 package io.ringdaemon.feature.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.LoneMember;
+import io.ringdaemon.gossip.wire.SnappyBlock;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.proto.Job;
@@ -12,6 +14,7 @@ import io.ringdaemon.proto.JobResult.Decision;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.store.MemoryBackend;
 import io.ringdaemon.store.RemoteKvStore;
+import io.ringdaemon.table.internal.Seal;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -109,5 +112,16 @@ class FullStoreTest {
       ask(JobRequest.newBuilder().setName("job-" + i).setVerb(JobRequest.Verb.REMOVE));
     }
     assertThat(run(jobs, "")).isEqualTo(Decision.GRANTED);
+  }
+
+  @Test
+  void aDaemonThatKnowsOnlyTheValueNamesItselfBesideASeal() {
+    var unused = backend.write(LoneMember.KEY + "/jobs", SnappyBlock.compress(Seal.bytes()), 0);
+    time.runFor(Duration.ofSeconds(1));
+
+    assertThat(member.leftOut()).containsExactly("self");
+    assertThatThrownBy(() -> run(0, "")).hasMessageContaining("is sealed");
+    assertThatThrownBy(() -> ask(JobRequest.newBuilder().setVerb(JobRequest.Verb.FOLD)))
+        .hasMessageContaining("join_through_store");
   }
 }
