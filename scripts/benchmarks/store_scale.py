@@ -85,7 +85,9 @@ def cluster(store: Store, classpath: str, hosts: int) -> Iterator[list[Stage]]:
             cleanup.callback(process.kill)
             daemons.append(Stage(f"http://127.0.0.1:{http}", log, process, fakes, time.monotonic()))
             daemons[-1].wait_for_hosts(hosts - 3 + len(daemons))
-        time.sleep(30)  # the owner of the lowest token takes over
+        # A daemon that has stalled during its start takes over only after its probation.
+        lowest = min(daemons[0].json(RING + "?tokens=true&keyHashes=mixed")["instances"], key=lambda it: min(it["tokens"]))["id"]
+        until("the owner of the lowest token leads", lambda: leader(daemons).log.stem == lowest)
         yield daemons
 
 
@@ -175,7 +177,7 @@ def main() -> None:
     parser.add_argument("parts", nargs="+", metavar="jobs|HOSTS:SECONDS")
     options = parser.parse_args()
     for part in options.parts:
-        hosts, seconds = (4, 0) if part == "jobs" else map(int, part.split(":"))
+        hosts, seconds = (3, 0) if part == "jobs" else map(int, part.split(":"))
         with cluster(options.store, options.classpath, hosts) as daemons:
             if part == "jobs":
                 measure_jobs(options.store, daemons)

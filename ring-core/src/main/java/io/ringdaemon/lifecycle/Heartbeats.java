@@ -21,13 +21,14 @@ final class Heartbeats {
   private final Duration interval; // zero: no heartbeats
   private final LongAdder written;
   private final List<Consumer<Boolean>> writeListeners = new ArrayList<>();
-  private SharedHeartbeats shared = SharedHeartbeats.NONE;
+  private final SharedHeartbeats shared;
   private boolean lastWriteFailed;
   private boolean writeHangs; // a write was in progress at the last heartbeat
   private @Nullable PeriodicTask timer;
 
   Heartbeats(LifecycleContext context, Metrics metrics) {
     this.context = context;
+    shared = context.liveness() instanceof SharedHeartbeats rule ? rule : SharedHeartbeats.NONE;
     interval = context.config().heartbeatPeriod();
     written =
         metrics.counter(
@@ -35,10 +36,6 @@ final class Heartbeats {
             "Heartbeats written",
             "name",
             context.watcher().ring().name());
-  }
-
-  void share(SharedHeartbeats rule) {
-    shared = rule;
   }
 
   void start() {

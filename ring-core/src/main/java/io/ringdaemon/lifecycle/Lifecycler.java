@@ -7,7 +7,6 @@ import io.ringdaemon.lifecycle.Phase.Joining;
 import io.ringdaemon.lifecycle.Phase.Leaving;
 import io.ringdaemon.lifecycle.Phase.Pending;
 import io.ringdaemon.lifecycle.Phase.Waiting;
-import io.ringdaemon.lifecycle.internal.SharedHeartbeats;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingDesc;
@@ -167,11 +166,6 @@ public final class Lifecycler {
   /** Calls {@code listener} on the loop after each write, with whether the store accepted it. */
   public void listenToWrites(Consumer<Boolean> listener) {
     heartbeats.listenToWrites(listener);
-  }
-
-  /** Writes only the heartbeats that {@code rule} asks for. This is no stable API. */
-  public void shareHeartbeats(SharedHeartbeats rule) {
-    heartbeats.share(rule);
   }
 
   /** Must be called once. */

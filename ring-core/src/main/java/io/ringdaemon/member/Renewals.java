@@ -5,6 +5,7 @@ import io.ringdaemon.lifecycle.internal.SharedHeartbeats;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.node.Liveness;
+import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.time.World;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
  *
  * <p><b>Threading:</b> confined to the loop.
  */
-final class Renewals implements SharedHeartbeats {
+final class Renewals implements SharedHeartbeats, Liveness {
   /** Heartbeats in a period, on average, if all daemons of a larger ring have a reason for one. */
   private static final int SAMPLE = 10;
 
@@ -52,6 +53,12 @@ final class Renewals implements SharedHeartbeats {
     this.overdueAfter =
         Math.min(slack, member.config().options().heartbeatTimeout().toNanos() - slack);
     this.renewedAt = world.nanoTime();
+  }
+
+  /** As in any ring in a store: who may register doesn't depend on gossip. */
+  @Override
+  public Report of(NodeLife node) {
+    return Report.UNKNOWN;
   }
 
   void onRing(Ring stored) {

@@ -171,7 +171,7 @@ public final class RingMember {
     this.stored = meshHealth.isPresent() ? watch(liveness) : watcher;
     this.seenRing = watcher.ring();
     this.lifecycler =
-        config.lifecycle().map(settings -> lifecycler(settings, context)).orElse(null);
+        config.lifecycle().map(settings -> lifecycler(settings, context, meshHealth)).orElse(null);
     this.election =
         config.lifecycle().isPresent() && config.election().isPresent()
             ? election(config.lifecycle().get(), config.election().get(), context)
@@ -232,22 +232,23 @@ public final class RingMember {
         };
     stored.listen(update);
     update.accept(storedRing());
-    if (lifecycler != null) {
-      var renewals =
-          new Renewals(world, this, health, config.lifecycle().orElseThrow().heartbeatPeriod());
-      stored.listen(renewals::onRing);
-      lifecycler.shareHeartbeats(renewals);
-    }
   }
 
-  private Lifecycler lifecycler(LifecyclerConfig settings, Context context) {
+  private Liveness renewals(MeshHealth health, Duration period) {
+    var renewals = new Renewals(world, this, health, period);
+    stored.listen(renewals::onRing);
+    return renewals;
+  }
+
+  private Lifecycler lifecycler(
+      LifecyclerConfig settings, Context context, Optional<MeshHealth> meshHealth) {
     return new Lifecycler(
         world,
         withRules(settings),
         store,
         key,
         watcher,
-        context.liveness(),
+        meshHealth.map(it -> renewals(it, settings.heartbeatPeriod())).orElse(liveness),
         context.tokens(),
         new RandomTokens(world.chance()),
         context.metrics(),

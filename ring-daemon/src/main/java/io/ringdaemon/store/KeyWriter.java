@@ -219,7 +219,7 @@ final class KeyWriter<V extends Mergeable<V>> {
    */
   private Optional<String> refusal(V current, V updated, byte[] bytes) {
     long limit = link.backend().largestValue();
-    if (!key.codec().hasHeartbeats() || count(updated) <= count(current)) {
+    if (bytes.length > limit || !key.codec().hasHeartbeats() || count(updated) <= count(current)) {
       return tooLarge(link.backend(), key, bytes, limit);
     }
     return tooLarge(link.backend(), key, bytes, (long) (limit * ValueStore.SHARE_FOR_GROWTH))

@@ -309,11 +309,12 @@ class HealthFromMeshTest {
   }
 
   @Test
+  @Tag("slow")
   void aFullRingRefusesANewHostAndHasRoomForTheOthers() {
     tokens = 128;
     start(1, 3);
-    backend.largestValue = 8_500;
-    for (int i = 0; i < 11; i++) {
+    backend.largestValue = 16_000;
+    for (int i = 0; i < 22; i++) {
       add(true);
       runFor(2);
     }
@@ -321,8 +322,8 @@ class HealthFromMeshTest {
     failing.loop.enter(() -> failing.member.failingCheck("the application doesn't answer"));
     assertDownFor(4 * PERIOD);
 
-    assertThat(hosts.get(13).member.lifecycler().orElseThrow().pendingReason().orElseThrow().text())
-        .contains("takes 8075 with a new instance", "num_tokens");
+    assertThat(hosts.get(24).member.lifecycler().orElseThrow().pendingReason().orElseThrow().text())
+        .contains("takes 15200 with a new instance", "num_tokens");
     assertThat(failing.entry().origin().failingCheck()).isNotEmpty();
   }
 

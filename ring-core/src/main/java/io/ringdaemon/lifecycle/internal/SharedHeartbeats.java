@@ -3,7 +3,10 @@ package io.ringdaemon.lifecycle.internal;
 import io.ringdaemon.model.RingDesc;
 import java.util.Optional;
 
-/** Lets one heartbeat stand for those of other instances. Confined to the loop. */
+/**
+ * Lets one heartbeat stand for those of other instances. The released constructor of a lifecycler
+ * has no parameter for this, so its {@code Liveness} implements it. Confined to the loop.
+ */
 public interface SharedHeartbeats {
   /** Each instance writes in each period, and only its own entry. */
   SharedHeartbeats NONE = lastWriteFailed -> Optional::of;

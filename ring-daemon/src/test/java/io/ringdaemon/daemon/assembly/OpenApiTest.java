@@ -372,6 +372,7 @@ final class OpenApiTest {
               call.replace(" ", " /api/v1/jobs/{job}").replaceAll("\\?.*", ""),
               call.replaceAll(".* ", "/api/v1/jobs/j")));
     }
+    calls.add(new Call("POST /api/v1/job-table/fold", "/api/v1/job-table/fold"));
     calls.add(new Call("GET " + RING + "/targets/{list}", "/api/v1/rings/default/targets/node"));
     site.postJson("/api/v1/jobs/k/begin?every=1h", "");
     site.postJson("/api/v1/jobs/k/begin?every=2h", "");

@@ -115,6 +115,8 @@ class ConfigValuesTest {
           tokens_observe_period: 7s
           heartbeat_period: 6s
           heartbeat_timeout: 2m
+          health_from_mesh: true
+          jobs_as_entries: true
           replication_factor: 2
           zone_awareness_enabled: true
           instance_id: app-7

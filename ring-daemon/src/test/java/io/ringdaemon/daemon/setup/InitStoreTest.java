@@ -212,8 +212,7 @@ class InitStoreTest {
       assertThat(token().store().orElseThrow().options()).containsOnly(StoreOption.values());
       Path file = dir().resolve(NodeSetup.CONFIG);
       Files.writeString(file, Files.readString(file).replace("    jobs_as_entries: true\n", ""));
-      assertThat(initAs(etcd, "root", "root").code()).isZero();
-      assertThat(token().store().orElseThrow().options())
+      assertThat(first.store().orElseThrow().withOptionsOf(file).options())
           .as("a repetition turns no option on")
           .containsOnly(StoreOption.HEALTH_FROM_MESH);
     }

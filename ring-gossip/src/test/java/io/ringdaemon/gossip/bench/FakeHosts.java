@@ -182,7 +182,8 @@ public final class FakeHosts {
    * As hosts with the options of {@code init --store} have just written it. They never write again.
    */
   private byte[] storedRing(List<InstanceDesc> entries) {
-    Map<Long, Long> versions = new HashMap<>(entries.get(0).versions());
+    Map<Long, Long> versions =
+        new HashMap<>(Map.of(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number()));
     versions.putAll(StoreOption.announcement(Set.of(StoreOption.values())));
     versions.putAll(
         Map.of(
