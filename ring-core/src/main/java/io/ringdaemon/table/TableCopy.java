@@ -108,6 +108,9 @@ final class TableCopy<V extends EntryMap<?, V>> {
   void replace(Snapshot<V> next) {
     if (!next.head().includes(head())) {
       lineage.keepReplaced(snapshot.table());
+      if (next.head().isSameTable(head())) { // only a restore gives one table two histories
+        store.backend().reportLoss(key.name().substring(key.name().lastIndexOf('/') + 1));
+      }
     }
     snapshot = next;
     if (!next.head().isEmpty()) {

@@ -451,6 +451,7 @@ class FencedTableTest extends SharedTableContract {
     restoreWithoutTheLatestCopy(1);
     assertAllHave(1);
     assertThat(nodes.get(2).disk.replaced).map(it -> it.entries().size()).containsExactly(2);
+    assertThat(store.losses).containsExactly("table");
   }
 
   @Test

@@ -45,6 +45,7 @@ public final class SimStore {
   public final List<String> restores = new ArrayList<>();
 
   public final List<String> damages = new ArrayList<>();
+  public final List<String> losses = new ArrayList<>();
 
   /** How long a node's requests take to the store, and its answers back. */
   public Function<String, Duration> delay = node -> Duration.ofMillis(2);
@@ -282,6 +283,11 @@ public final class SimStore {
                   .filter(it -> it.getKey().startsWith(prefix))
                   .mapToLong(it -> Hashes.mixed(it.getValue().revision()))
                   .sum());
+    }
+
+    @Override
+    public void reportLoss(String table) {
+      losses.add(table);
     }
 
     @Override

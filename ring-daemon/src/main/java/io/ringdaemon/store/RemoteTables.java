@@ -72,7 +72,12 @@ record RemoteTables(
 
   @Override
   public void reportRestore(String table) {
-    onRestore.accept(table);
+    onRestore.accept("the table " + table + ", which the leader writes back");
+  }
+
+  @Override
+  public void reportLoss(String table) {
+    onRestore.accept("the table " + table + ", whose later copy came too late");
   }
 
   @Override

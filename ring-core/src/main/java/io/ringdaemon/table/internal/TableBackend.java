@@ -73,6 +73,9 @@ public interface TableBackend {
   /** Warns the operator that the store has gone back. */
   void reportRestore(String what);
 
+  /** The same, if a leader has gone on without the lost changes of this table. */
+  void reportLoss(String table);
+
   /** Warns the operator that somebody else has changed keys of a table. */
   void reportDamage(String what);
 }

@@ -98,7 +98,8 @@ public record TableHead(StoredHead record) implements SmallValue<TableHead> {
     return ORDER.compare(this, other) < 0 && (isEmpty() || isSameTable(other));
   }
 
-  private boolean isSameTable(TableHead other) {
+  /** A table that was begun anew, or that of another cluster, is another one. */
+  public boolean isSameTable(TableHead other) {
     return record.getFounded() == other.record.getFounded();
   }
 

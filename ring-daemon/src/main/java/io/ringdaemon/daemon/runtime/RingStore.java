@@ -80,9 +80,7 @@ public record RingStore(
     RemoteKvStore remote = (RemoteKvStore) store;
     TableBackend backend =
         remote.tables(
-            lock,
-            table -> reportRestore("the table " + table + ", which the leader writes back"),
-            what -> remote.damageNote(key).add(what, local.now()));
+            lock, this::reportRestore, what -> remote.damageNote(key).add(what, local.now()));
     return new FencedStore(local.loop(), backend, mesh, remote);
   }
 
