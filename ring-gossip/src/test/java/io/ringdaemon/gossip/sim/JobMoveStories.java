@@ -115,6 +115,8 @@ final class JobMoveStories {
     for (int i = 0; i < 20; i++) {
       String job = "late-" + i;
       hosts.forEach(host -> askForTurn(host, job));
+      // Unlike a turn, a pause waits for no other host, so it meets the copy.
+      repeat(older, request(Verb.PAUSE, "job-" + i).build(), new CompletableFuture<>());
       sim.runFor(Duration.ofMillis(100));
     }
     store.delay = node -> Duration.ofMillis(2);
@@ -128,6 +130,7 @@ final class JobMoveStories {
     assertThat(service.host()).isPresent();
     upgrade();
     check(true);
+    assertThat(sim.node(older).jobs().table().jobs()).filteredOn(Job::getPaused).hasSize(20);
   }
 
   /**
