@@ -59,6 +59,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -466,8 +467,7 @@ public final class RingMember {
   /** Stops all timers and watches, once this node has left. The last view remains. */
   public void stop() {
     assert world.loop().inside() : "outside the loop";
-    watcher.stop();
-    stored.stop();
+    Stream.of(watcher, stored).distinct().forEach(RingWatcher::stop);
     if (checks != null) {
       checks.stop();
     }

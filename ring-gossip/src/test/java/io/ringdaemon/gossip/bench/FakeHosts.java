@@ -195,12 +195,13 @@ public final class FakeHosts {
             6L,
             InstanceDesc.LEADER_POLICY,
             1L));
-    long now = world.now().getEpochSecond();
+    long fresh = world.now().plusSeconds(50).getEpochSecond(); // until a slow daemon renews them
+
     return SnappyBlock.compress(
         RingCodec.INSTANCE.encode(
             RingDesc.of(
                 entries.stream()
-                    .map(it -> it.withVersions(versions).withTimestamp(now, 1))
+                    .map(it -> it.withVersions(versions).withTimestamp(fresh, 1))
                     .toList())));
   }
 
