@@ -11,7 +11,9 @@ import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.harness.StoreProcess;
 import io.ringdaemon.gossip.wire.SnappyBlock;
 import io.ringdaemon.table.internal.Seal;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +32,10 @@ class JobsInStoreIT {
   private static final Path ROOT = Path.of(System.getProperty("project.root"));
   private static final String RING = "--set=rings.default.";
   private static final String VALUE = StoreProcess.PREFIX + "default/jobs";
+
+  /** A request waits out a restore, for which the client of the harness is too impatient. */
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @TempDir Path folder;
 
@@ -62,12 +68,13 @@ class JobsInStoreIT {
   }
 
   private static String ask(DaemonProcess node, String job, String wait) throws Exception {
-    return node.ask(
-            node.to("/api/v1/jobs/%s/begin?every=24h&wait=%s".formatted(job, wait))
-                .timeout(SOON)
-                .POST(HttpRequest.BodyPublishers.noBody()))
-        .map(answer -> answer.statusCode() + " " + answer.body())
-        .orElseThrow();
+    HttpRequest request =
+        node.to("/api/v1/jobs/%s/begin?every=24h&wait=%s".formatted(job, wait))
+            .timeout(SOON)
+            .POST(HttpRequest.BodyPublishers.noBody())
+            .build();
+    HttpResponse<String> answer = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+    return answer.statusCode() + " " + answer.body();
   }
 
   private static String begin(DaemonProcess node, String job) throws Exception {
