@@ -267,8 +267,8 @@ public final class Election {
   }
 
   /**
-   * Leaves the lead of a ring in etcd or Consul to no {@code unfit} instance. One that takes it all
-   * the same is asked to resign. This is no stable API.
+   * Keeps {@code unfit} instances from leading a ring in etcd or Consul. One that leads anyway is
+   * asked to resign. This is no stable API.
    */
   public void bar(Predicate<Instance> unfit) {
     candidacy.bar(unfit);

@@ -193,7 +193,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   }
 
   /**
-   * The time since a run was renewed. Known on the leader, and on all nodes {@link #isOneValue}.
+   * The time since a run was renewed. Known on the leader, and on all nodes if {@link #isOneValue}.
    */
   long silence(Job job) {
     return timers.silence(job, millis());

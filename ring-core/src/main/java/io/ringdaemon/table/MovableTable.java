@@ -31,8 +31,8 @@ import java.util.function.UnaryOperator;
  * <ul>
  *   <li>All nodes want the move. So nobody changes the value while the leader copies it.
  *   <li>The value has the {@link Seal}.
- *   <li>The node's copy of the entries, which is on its disk, says that it should have. So it
- *       grants nothing from a restored value.
+ *   <li>The node's copy of the entries, which is on its disk, records the move. So it grants
+ *       nothing from a restored value.
  * </ul>
  *
  * <p><b>Guarantees:</b> the leader applies rules to the entries only after it has found the value
@@ -70,7 +70,7 @@ final class MovableTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   private Optional<Fold<V>> fold = Optional.empty();
   private boolean peerKnowsMove; // as this leader was told; until it has asked all peers
   private boolean sealed; // by the value or by the copy
-  private volatile boolean led; // hasManyWriters was false at the last tick
+  private volatile boolean usesEntries; // as of the last tick
 
   MovableTable(
       Context context,
@@ -234,7 +234,7 @@ final class MovableTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   @Override
   public void tick() {
     peerKnowsMove &= context.ownEpoch() > 0;
-    led = !hasManyWriters();
+    usesEntries = !hasManyWriters();
     if (entries.current().isPresent() && !values.isSealed(key)) {
       entries.endTerm("the seal of " + key + " is gone");
     }
@@ -257,7 +257,7 @@ final class MovableTable<V extends EntryMap<?, V>> implements SharedTable<V> {
 
   @Override
   public Optional<String> obstacle() {
-    return entries.obstacle().filter(any -> led);
+    return entries.obstacle().filter(any -> usesEntries);
   }
 
   @Override

@@ -39,8 +39,8 @@ final class KeyFollower<S> {
       return read();
     }
 
-    /** A factor on the silence before a {@link #check}, for one that is costly. */
-    default int patience() {
+    /** Multiplies the interval of a costly {@link #check}. */
+    default int intervalFactor() {
       return 1;
     }
 
@@ -106,7 +106,7 @@ final class KeyFollower<S> {
   private void readIfSilent() {
     if (!reading
         && contact.nanosSinceAnswer()
-            > link.settings().maxSilence().toNanos() * subject.patience()) {
+            > link.settings().maxSilence().toNanos() * subject.intervalFactor()) {
       read(watching == null ? subject::read : subject::check);
     }
   }

@@ -38,7 +38,7 @@ final class RemoteMap<V> implements StoredMap<V> {
 
   private static final int MAX_ATTEMPTS = 5;
 
-  /** In a map of hosts, about this many check it in each time of silence. */
+  /** In a map of hosts, about this many hosts read it in each {@code maxSilence}. */
   private static final int MAX_CHECKING_HOSTS = 50;
 
   private final Link link;
@@ -248,7 +248,7 @@ final class RemoteMap<V> implements StoredMap<V> {
 
   private final class AllEntries implements KeyFollower.Subject<Contents> {
     @Override
-    public int patience() {
+    public int intervalFactor() {
       return ofHosts ? 1 + entries.size() / MAX_CHECKING_HOSTS : 1;
     }
 

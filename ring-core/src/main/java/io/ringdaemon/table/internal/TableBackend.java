@@ -40,7 +40,7 @@ public interface TableBackend {
       this(guard, revision, changes, Map.of());
     }
 
-    /** All of them. */
+    /** Each key that the transaction checks, with its expected revision. */
     public Map<String, Long> guards() {
       Map<String, Long> all = new TreeMap<>(otherGuards);
       all.put(guard, revision);

@@ -98,7 +98,7 @@ public record TableHead(StoredHead record) implements SmallValue<TableHead> {
     return ORDER.compare(this, other) < 0 && (isEmpty() || isSameTable(other));
   }
 
-  /** A table that was begun anew, or that of another cluster, is another one. */
+  /** False if one of them was created again, or belongs to another cluster. */
   public boolean isSameTable(TableHead other) {
     return record.getFounded() == other.record.getFounded();
   }

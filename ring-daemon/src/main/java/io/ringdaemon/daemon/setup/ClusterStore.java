@@ -44,7 +44,8 @@ record ClusterStore(
   static final String DEFAULT_PREFIX = "collectors/";
 
   /*
-   * Each heartbeat rewrites the whole ring, so the ring must be small, and heartbeats rare: see docs/stores.md, "Growth", and StoreBudgetTest.
+   * Each heartbeat rewrites the whole ring, so the ring must be small, and heartbeats rare:
+   * see docs/stores.md, "Growth", and StoreBudgetTest.
    * The Helm chart has the same.
    */
   static final int NUM_TOKENS = 128;
