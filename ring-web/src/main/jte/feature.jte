@@ -56,7 +56,7 @@
 <th scope="row">@template.cell(cell = row.cells().get(0))</th>
 @for(int i = 1; i < row.cells().size(); i++)
 !{var column = table.columns().get(i); var cell = row.cells().get(i);}
-<td data-label="${brief ? null : column.name()}" class="${column.number() ? "number " : ""}${!brief ? "" : cell.style().isEmpty() ? "wide-only" : "status"}">@template.cell(cell = cell)</td>
+<td data-label="${brief ? null : column.name()}" class="${column.number() ? "number " : ""}${brief ? cell.part() : ""}">@template.cell(cell = cell)</td>
 @endfor
 @if(actions)<td class="actions ${brief ? "wide-only" : ""}">@template.buttons(actions = row.actions(), address = view.address().href(), size = "small")</td>@endif
 </tr>

@@ -46,8 +46,11 @@ public enum ProtocolLevel {
   /** A leader saves and restores snapshots. */
   SNAPSHOTS(15),
 
-  /** In etcd and Consul, a leader keeps the jobs as entries once their value is sealed. */
-  JOB_ENTRIES(16);
+  /**
+   * In etcd and Consul, a leader keeps the jobs as entries once their value is sealed. Pools have
+   * settings and can be paused, and a candidate can be promoted.
+   */
+  JOB_ENTRIES_AND_POOL_SETTINGS(16);
 
   private final long number;
 

@@ -51,7 +51,7 @@ final class JobMove {
    */
   static boolean needsValue(Instance instance) {
     return instance.desc().ofRingDaemon()
-        && !(ProtocolLevel.JOB_ENTRIES.isSupportedBy(instance.desc().protocol())
+        && !(ProtocolLevel.JOB_ENTRIES_AND_POOL_SETTINGS.isSupportedBy(instance.desc().protocol())
             && MeshState.gossips(instance.desc().versions()));
   }
 

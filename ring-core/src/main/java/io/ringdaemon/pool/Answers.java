@@ -54,11 +54,15 @@ final class Answers {
             .setName(entry.getName())
             .setIndex(entry.getIndex())
             .setListed(entry.getListed())
+            .setSettings(entry.getSettings())
             .addAllWorkers(entry.getWorkersList());
     return answer.getLarge() ? answer.toBuilder().setPool(outline).build() : answer;
   }
 
-  /** Never 0. It needn't cover the data, because other data means another epoch. */
+  /**
+   * Never 0. It needn't cover the data, because a change that concerns the work means another
+   * epoch.
+   */
   private static long digest(Map<String, Grant> grants) {
     long sum = 0;
     for (Map.Entry<String, Grant> entry : grants.entrySet()) {

@@ -1,6 +1,7 @@
 package io.ringdaemon.pool;
 
 import io.ringdaemon.pool.internal.elections.Succession;
+import io.ringdaemon.pool.internal.placement.Moves;
 import io.ringdaemon.proto.PoolEventRecord.Kind;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
@@ -15,7 +16,7 @@ import java.util.Set;
 /**
  * An election is a pool with the one item {@link PoolKind#LEAD}, whose workers are called
  * candidates. Its first candidate creates it, and it is removed some time after its last has left.
- * {@link Succession} chooses the leader.
+ * {@link Succession} chooses the leader, unless an operator has promoted a candidate.
  */
 final class ElectionPolicy implements Policy {
   private static final long PAUSE = Duration.ofMinutes(1).toMillis();
@@ -63,14 +64,21 @@ final class ElectionPolicy implements Policy {
   public Moves plan(Standing now) {
     Grant lead = now.grants().get(PoolKind.LEAD);
     if (lead == null) {
-      Optional<PoolWorker> next = Succession.next(now.room().before().name(), now.workers());
+      Optional<PoolWorker> next =
+          now.workers().stream()
+              .filter(
+                  it ->
+                      it.getId().equals(now.nextWorkers().get(PoolKind.LEAD))
+                          && Pool.canTakeItems(it))
+              .findFirst()
+              .or(() -> Succession.next(now.room().before().name(), now.workers()));
       return new Moves(
           next.map(it -> Map.of(PoolKind.LEAD, it.getId())).orElse(Map.of()), List.of());
     }
     boolean stays =
         now.workers().stream()
             .anyMatch(it -> it.getId().equals(lead.worker()) && Succession.staysLeader(it));
-    return new Moves(Map.of(), stays ? List.of() : List.of(PoolKind.LEAD));
+    return new Moves(Map.of(), stays ? List.of() : List.of(PoolKind.LEAD), now.nextWorkers(), true);
   }
 
   @Override

@@ -2,10 +2,12 @@ package io.ringdaemon.pool;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.kv.Hashes;
+import io.ringdaemon.pool.internal.ItemColumns;
 import io.ringdaemon.pool.internal.Lists;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.proto.PoolSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -14,6 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +43,12 @@ final class ItemList {
   private volatile int bytes; // 0 until it is needed
   private volatile String tag = ""; // empty until it is needed
   private volatile @Nullable Trial trial;
+  private volatile @Nullable Comparison comparison;
+  private volatile @Nullable ItemColumns columns; // those that were last asked for
 
   private record Trial(PoolEdit edit, ItemList result) {}
+
+  private record Comparison(String olderTag, Set<String> ignored, Set<String> changed) {}
 
   private ItemList(Map<String, ByteString> data) {
     this.names = List.copyOf(data.keySet());
@@ -103,6 +111,15 @@ final class ItemList {
     return piece.getDataCount() > 0 && utf8(piece.getNames(0)) != piece.getDataBytes(0);
   }
 
+  ItemColumns columns(PoolSettings settings) {
+    ItemColumns known = columns;
+    if (known == null || !known.isFor(settings)) {
+      known = new ItemColumns(data, settings);
+      columns = known;
+    }
+    return known;
+  }
+
   boolean hasData() {
     return data.values().stream().anyMatch(text -> !text.isEmpty());
   }
@@ -147,6 +164,27 @@ final class ItemList {
     ItemList result = new ItemList(Lists.edited(data, edit.getVerb(), of(edit).data));
     trial = new Trial(edit, result);
     return result;
+  }
+
+  /**
+   * The items whose data differs in more than the {@code ignored} columns. As with {@link #edited},
+   * the second call gets the result of the first.
+   */
+  Set<String> changedSince(ItemList older, Set<String> ignored) {
+    Comparison last = comparison;
+    comparison = null;
+    if (last != null && last.ignored.equals(ignored) && last.olderTag.equals(older.tag())) {
+      return last.changed;
+    }
+    Set<String> changed =
+        names.stream()
+            .filter(
+                it ->
+                    older.contains(it)
+                        && ItemColumns.differsBesides(ignored, utf8(it), older.utf8(it)))
+            .collect(Collectors.toSet());
+    comparison = ignored.isEmpty() ? null : new Comparison(older.tag(), ignored, changed);
+    return changed;
   }
 
   /** The answer to an edit that has made {@code next} of this list. */

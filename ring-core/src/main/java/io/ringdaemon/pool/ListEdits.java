@@ -24,6 +24,11 @@ final class ListEdits {
     return edit.getVerb() == PoolEdit.Verb.SET || edit.getVerb() == PoolEdit.Verb.CREATE;
   }
 
+  /** Whether an edit only asks if the pool exists, as that of a starting worker does. */
+  static boolean isProbe(PoolEdit edit) {
+    return edit.getVerb() == PoolEdit.Verb.ADD && edit.getItemsCount() == 0 && !edit.hasSettings();
+  }
+
   /** All items that are taken off the list become unlisted, whether they are held or not. */
   static Items apply(PoolEdit edit, Items before) {
     return unlisting(before.listed().edited(edit), before);
@@ -57,15 +62,24 @@ final class ListEdits {
 
   /**
    * The form in which a request travels. An older daemon may begin to lead after {@link #refusal}
-   * has been asked, and must not execute an edit without its condition.
+   * has been asked, and must not execute an edit without its condition or its settings.
    */
   static PoolRequest wrapped(PoolRequest request) {
+    if (request.getEdit().hasSettings()) {
+      return PoolRequest.newBuilder()
+          .setPool(request.getPool())
+          .setWrappedWithSettings(request)
+          .build();
+    }
     return needsRecentLeader(request)
         ? PoolRequest.newBuilder().setPool(request.getPool()).setWrapped(request).build()
         : request;
   }
 
   static PoolRequest unwrapped(PoolRequest received) {
+    if (received.hasWrappedWithSettings()) {
+      return received.getWrappedWithSettings();
+    }
     return received.hasWrapped() ? received.getWrapped() : received;
   }
 }

@@ -55,4 +55,8 @@ record OlderDaemons(Supplier<Ring> ring, boolean fenced) {
         ProtocolLevel.ELECTIONS_AND_LARGE_POOLS,
         "data for items, or lists of more than about 1,000 names");
   }
+
+  Optional<PoolResult> refusalOfSettings() {
+    return refusal(ProtocolLevel.JOB_ENTRIES_AND_POOL_SETTINGS, "settings and pauses of pools");
+  }
 }

@@ -1,8 +1,10 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.pool.internal.placement.Moves;
 import io.ringdaemon.proto.PoolEventRecord.Kind;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.proto.PoolSettings;
 import io.ringdaemon.proto.PoolWorker;
 import java.util.Collection;
 import java.util.Map;
@@ -14,13 +16,19 @@ import java.util.Set;
  * Leases, epochs and storage are the same for both. Pure.
  */
 interface Policy {
-  /** A draft, at the moment when its items are assigned. */
+  /**
+   * A draft, at the moment when its items are assigned.
+   *
+   * @param changed whether the list or the settings have changed since the last complete plan
+   */
   record Standing(
       Room room,
       ItemList listed,
-      boolean listChanged,
+      PoolSettings settings,
+      boolean changed,
       Collection<PoolWorker> workers,
       Map<String, Grant> grants,
+      Map<String, String> nextWorkers,
       Setbacks setbacks) {}
 
   /** Whether this request creates its entry, if that doesn't exist. */

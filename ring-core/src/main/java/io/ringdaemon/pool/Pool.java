@@ -8,6 +8,7 @@ import io.ringdaemon.pool.internal.elections.Succession;
 import io.ringdaemon.proto.PoolFailure;
 import io.ringdaemon.proto.PoolOtherList;
 import io.ringdaemon.proto.PoolRecord;
+import io.ringdaemon.proto.PoolSettings;
 import io.ringdaemon.proto.PoolWorker;
 import java.util.BitSet;
 import java.util.Collection;
@@ -269,6 +270,21 @@ public final class Pool {
   /** Empty if the item has none. It may contain secrets. */
   public String data(String item) {
     return known().listed().data(item);
+  }
+
+  /** What operators have set besides the list. This is no stable API. */
+  public PoolSettings settings() {
+    return record.getSettings();
+  }
+
+  /** What the item at this position of {@link #items} counts for; 1 without a weight column. */
+  public double weightAt(int position) {
+    return known().listed().columns(settings()).weightAt(position);
+  }
+
+  /** The zone of the item at this position of {@link #items}; empty if it has none. */
+  public String zoneAt(int position) {
+    return known().listed().columns(settings()).zoneAt(position);
   }
 
   Items known() {

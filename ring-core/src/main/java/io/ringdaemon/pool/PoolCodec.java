@@ -185,7 +185,8 @@ public final class PoolCodec implements Codec<PoolTable> {
               isValid(
                   request.getPiece().getItemsList(),
                   request.getPiece().getDataList().asByteStringList());
-          case REMOVE, RESIGN, OUTDATED -> true;
+          case PROMOTE -> PoolLimits.isWorkerId(request.getPromote());
+          case REMOVE, RESIGN, OUTDATED, CONFIGURE, DROPPED -> true;
           case KIND_NOT_SET -> false;
         };
   }

@@ -2,7 +2,11 @@ package io.ringdaemon.pool;
 
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.pool.internal.Cause;
+import io.ringdaemon.pool.internal.Lists;
+import io.ringdaemon.pool.internal.Settings;
 import io.ringdaemon.pool.internal.WorkerState;
+import io.ringdaemon.pool.internal.elections.Succession;
+import io.ringdaemon.pool.internal.placement.Moves;
 import io.ringdaemon.proto.EditStamp;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolFailure;
@@ -12,6 +16,7 @@ import io.ringdaemon.proto.PoolRenewal;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
+import io.ringdaemon.proto.PoolSettings;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.table.internal.EditStamps;
 import io.ringdaemon.time.LeaseTimes;
@@ -25,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,7 +62,9 @@ final class PoolDraft {
   private final Map<String, Grant> grants;
   private final Setbacks setbacks;
   private final TimelineDraft timeline;
+  private final SettingsDraft settings;
   private final Set<String> stuck; // counts only for items whose grant is still recalled
+  private Map<String, String> nextWorkers; // of items that are recalled, or were until now
   private Items items;
   private boolean exists;
   private boolean closing;
@@ -81,6 +89,8 @@ final class PoolDraft {
     this.timeline = new TimelineDraft(policy.eventKinds(), room, version);
     this.stuck = new HashSet<>(before.stuck());
     this.items = before.known();
+    this.settings = new SettingsDraft(before, version);
+    this.nextWorkers = NextWorkers.of(before);
     this.exists = !before.isRemoved();
     this.closing = before.isClosing();
     this.lastCrashed = before.isDown();
@@ -129,13 +139,29 @@ final class PoolDraft {
       case RENEWAL -> renew(request.getRenewal());
       case LEAVE -> leave(request.getLeave(), request.getCrashed());
       case EVICT -> evict(request.getEvict());
-      case EDIT -> edit(request.getEdit());
+      case EDIT -> edit(request.getEdit(), request.getActor());
+      case CONFIGURE -> ifOpen(() -> configure(request.getConfigure(), request.getActor()));
+      case DROPPED -> ifOpen(() -> settings.restore(request.getDropped()));
+      case PROMOTE -> promote(request.getPromote());
       case REMOVE ->
           policy.refusalOfRemoval(before.name(), workers.values()).orElseGet(this::remove);
       case RESIGN -> resign(request.getResign());
       case OUTDATED -> recallBelow(request.getOutdated().getEpochsMap());
       case PIECE, KIND_NOT_SET -> throw new IllegalArgumentException("no request about one pool");
     };
+  }
+
+  private PoolResult ifOpen(Supplier<PoolResult> change) {
+    return exists && !closing ? change.get() : Decisions.noPool(before.name());
+  }
+
+  private PoolResult configure(PoolSettings change, String actor) {
+    ItemList list = items.listed();
+    return Optional.of(change)
+        .filter(it -> it.hasWeightColumn() || it.hasZoneColumn())
+        .flatMap(it -> settings.refusal(it, list))
+        .orElseGet(
+            () -> settings.apply(change, actor, Lists.difference(Map.of(), Map.of(), list.tag())));
   }
 
   /** Whether a renewal tells the leader nothing, except that the worker is alive. */
@@ -187,7 +213,10 @@ final class PoolDraft {
   }
 
   /** Why a worker may not keep a listed item. */
-  private static Cause whyTooMany(PoolWorker worker) {
+  private Cause whyTooMany(PoolWorker worker) {
+    if (settings.get().getPaused()) {
+      return Cause.PAUSED;
+    }
     if (worker.getDrained()) {
       return Cause.DRAINED;
     }
@@ -253,7 +282,11 @@ final class PoolDraft {
     PoolWorker former = holder == null ? PoolWorker.getDefaultInstance() : holder;
     workers.put(
         asking.getId(),
-        asking.toBuilder().setPaused(former.getPaused()).setPause(former.getPause()).build());
+        asking.toBuilder()
+            .setPaused(former.getPaused())
+            .setPause(former.getPause())
+            .setWaiting(settings.get().getJoinDelay() > 0)
+            .build());
     timeline.onJoined(asking);
     return Decisions.DONE;
   }
@@ -291,6 +324,20 @@ final class PoolDraft {
     return Decisions.DONE;
   }
 
+  /** Does nothing if that candidate leads. */
+  private PoolResult promote(String id) {
+    Optional<String> refusal = Succession.refusalOfPromotion(before.name(), id, workers.values());
+    if (refusal.isPresent()) {
+      return Decisions.of(Decision.REFUSED, refusal.get());
+    }
+    if (isBeforeFirstAssignment()) {
+      return Decisions.of(Decision.WAIT, "The election hasn't had its first leader yet.");
+    }
+    nextWorkers = Map.of(PoolKind.LEAD, id);
+    Grant lead = grants.get(PoolKind.LEAD);
+    return lead == null || lead.worker().equals(id) ? Decisions.DONE : resign(lead.epoch());
+  }
+
   /** See {@link HighestEpochs}. */
   private PoolResult recallBelow(Map<String, Long> epochs) {
     List.copyOf(grants.entrySet()).stream()
@@ -308,7 +355,7 @@ final class PoolDraft {
     }
   }
 
-  private PoolResult edit(PoolEdit edit) {
+  private PoolResult edit(PoolEdit edit, String actor) {
     boolean open = exists && !closing;
     if (!open && !ListEdits.replaces(edit)) {
       return Decisions.noPool(before.name());
@@ -325,21 +372,31 @@ final class PoolDraft {
     ItemList list = next.listed();
     Optional<PoolResult> refusal =
         refusal(next, edit.getForce())
+            .or(
+                () ->
+                    ListEdits.isProbe(edit)
+                        ? Optional.empty()
+                        : settings.refusal(edit.getSettings(), list))
             .or(() -> room.takeForList(items(), kept(next), workers.values()));
     if (refusal.isPresent()) {
       return refusal.get();
     }
-    Predicate<String> differs =
-        item -> !list.contains(item) || !list.utf8(item).equals(old.utf8(item));
+    Set<String> columns = new HashSet<>(Settings.columns(settings.get()));
+    columns.addAll(Settings.columns(settings.with(edit.getSettings())));
+    Set<String> withOtherData = list.changedSince(old, columns);
+    Predicate<String> differs = item -> !list.contains(item) || withOtherData.contains(item);
     for (String item : grants.keySet().stream().filter(differs).toList()) {
       recall(item, list.contains(item) ? Cause.DATA_CHANGED : Cause.REMOVED);
     }
     setbacks.forget(differs);
     items = next;
-    edited |= !list.names().equals(old.names());
+    PoolResult answer = old.differenceTo(list);
+    edited |=
+        !list.names().equals(old.names())
+            || (!columns.isEmpty() && answer.getChange().getChanged() > 0);
     exists = true;
     closing = false;
-    return old.differenceTo(list);
+    return settings.apply(edit.getSettings(), actor, answer);
   }
 
   /** Stops the work on these items, or ends their pause, so that they are assigned anew. */
@@ -385,6 +442,7 @@ final class PoolDraft {
     int removed = items.listed().names().size();
     items = ListEdits.unlisting(ItemList.EMPTY, items);
     setbacks.forget(item -> true);
+    settings.reset();
     closing = true;
 
     return PoolResult.newBuilder().setDecision(Decision.DONE).setRemoved(removed).build();
@@ -434,6 +492,16 @@ final class PoolDraft {
   /** Notes that a worker hasn't renewed its lease lately: see {@link io.ringdaemon.lease.Lease}. */
   void mark(String id) {
     change(id, worker -> worker.setMark(version).setMarkTerm(term));
+  }
+
+  void endJoinDelay(String id) {
+    change(id, PoolWorker.Builder::clearWaiting);
+  }
+
+  void locateWorkers(WorkerZones zones) {
+    zones
+        .changes(settings.get(), workers.values())
+        .forEach((id, zone) -> change(id, it -> it.setZone(zone)));
   }
 
   void endPause(String id) {
@@ -495,10 +563,23 @@ final class PoolDraft {
         && workers.values().stream().anyMatch(Pool::isResponsive);
   }
 
-  void assign() {
+  /**
+   * Returns false if the plan has left moves for the next version. {@code continues}: whether the
+   * last plan has.
+   */
+  boolean assign(boolean continues) {
     Moves moves =
         policy.plan(
-            new Policy.Standing(room, items.listed(), edited, workers.values(), grants, setbacks));
+            new Policy.Standing(
+                room,
+                items.listed(),
+                settings.get(),
+                continues || edited || settings.hasChanged(),
+                workers.values(),
+                grants,
+                nextWorkers,
+                setbacks));
+    nextWorkers = moves.nextWorkers();
     moves.grants().forEach((item, worker) -> grants.put(item, new Grant(worker, version, false)));
     moves.grants().keySet().forEach(setbacks::resume);
     moves.grants().values().stream().findFirst().map(this::worker).ifPresent(timeline::onGranted);
@@ -510,6 +591,7 @@ final class PoolDraft {
       lastEpoch = version;
       workers.replaceAll((id, worker) -> worker.toBuilder().clearPassedOver().build());
     }
+    return moves.complete();
   }
 
   /** {@code timestamp}: Unix seconds. */
@@ -534,6 +616,7 @@ final class PoolDraft {
       }
     }
     head.addAllReceipts(receipts.latest());
+    settings.addTo(head);
     head.setDown(lastCrashed && policy.isDownAfterCrash(workers.values()));
     if (otherList.getFirstItemsCount() > 0) {
       head.setOtherList(otherList);
@@ -548,7 +631,7 @@ final class PoolDraft {
             setbacks.histories(),
             setbacks.failing(),
             stuck);
-    return new Pool(timeline.addTo(record, kept), kept);
+    return new Pool(timeline.addTo(NextWorkers.addTo(record, kept, nextWorkers), kept), kept);
   }
 
   private Set<String> changedWorkers() {

@@ -1,5 +1,6 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.pool.internal.Settings;
 import io.ringdaemon.proto.EditStamp;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRequest;
@@ -10,14 +11,16 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Lists and removals as the edits of a pool that {@link UndoneEdits} protects. */
+/** Lists, settings and removals as the edits of a pool that {@link UndoneEdits} protects. */
 record PoolEdits(Function<PoolRequest, CompletionStage<PoolResult>> submit)
     implements UndoneEdits.Kind<Pool> {
-  /** Whether a request says what the list of an existing pool should be. */
+  /** Whether a request says what the list or the settings of an existing pool should be. */
   static boolean isEdit(PoolRequest request) {
     PoolEdit.Verb verb = request.getEdit().getVerb();
     return request.hasRemove()
+        || request.hasConfigure()
         || (request.hasEdit() && verb != PoolEdit.Verb.RESTART && verb != PoolEdit.Verb.CREATE);
   }
 
@@ -45,7 +48,8 @@ record PoolEdits(Function<PoolRequest, CompletionStage<PoolResult>> submit)
     // An older leader drops the stamps, so its removal can't show that it has known the list.
     return isGone(current)
         ? stamps(current).isEmpty()
-        : edited.known().listed().asMap().equals(current.known().listed().asMap());
+        : edited.known().listed().asMap().equals(current.known().listed().asMap())
+            && Settings.areSame(edited.settings(), current.settings());
   }
 
   @Override
@@ -61,19 +65,26 @@ record PoolEdits(Function<PoolRequest, CompletionStage<PoolResult>> submit)
       request.setRemove(true);
     } else {
       request.setEdit(edited.known().listed().asEdit().toBuilder().setForce(true));
+      if (edited.record().hasSettings()) {
+        request.getEditBuilder().setSettings(edited.settings().toBuilder().setWhole(true));
+      }
     }
     return submit
         .apply(request.build())
         .thenApply(result -> result.getDecision() == PoolResult.Decision.DONE);
   }
 
-  /** One item on each line; its data follows after a tab. */
+  /** One item on each line; its data follows after a tab. The settings are comments. */
   @Override
   public String describe(Pool edited) {
     return isGone(edited)
         ? "ring-daemon pool %s --delete".formatted(edited.name())
-        : edited.items().stream()
-            .map(item -> edited.data(item).isEmpty() ? item : item + "\t" + edited.data(item))
+        : Stream.concat(
+                Settings.commands(edited.name(), edited.settings()).stream().map(it -> "# " + it),
+                edited.items().stream()
+                    .map(
+                        item ->
+                            edited.data(item).isEmpty() ? item : item + "\t" + edited.data(item)))
             .collect(Collectors.joining("\n"));
   }
 }

@@ -203,7 +203,9 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
 
   private PoolWriter writerOf(Pool pool) {
     return writers.computeIfAbsent(
-        pool.name(), name -> new PoolWriter(world, store, versions, policy, name));
+        pool.name(),
+        name ->
+            new PoolWriter(world, store, versions, policy, new WorkerZones(member::ring), name));
   }
 
   /** Starts the timer. A ring without pools and voters has none, and sends no messages. */

@@ -9,6 +9,7 @@ import io.ringdaemon.member.RingMember;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.pool.PoolCodec.LeaderRequest;
+import io.ringdaemon.pool.internal.Settings;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolEpochs;
 import io.ringdaemon.proto.PoolRenewal;
@@ -104,6 +105,7 @@ public final class PoolMember {
   private final Map<String, Upload> uploads = new ConcurrentHashMap<>(); // the latest of each pool
   private final HighestEpochs epochs = new HighestEpochs();
   private final UndoneEdits<Pool> undone;
+  private final DroppedSettings dropped;
   private final List<Consumer<List<String>>> listeners = new ArrayList<>();
   private boolean reporting; // outdated grants were reported, and will be looked for again
   private boolean stopped;
@@ -214,7 +216,25 @@ public final class PoolMember {
             keeper.store().main().shared()::reportUndoneEdits,
             new PoolEdits(this::submit));
     seeEdits(keeper.store()::atStart);
+    this.dropped =
+        new DroppedSettings(
+            world.loop(), keeper.store().main()::keepUndoneEdits, this::sendToNewerLeader);
+    dropped.see(keeper.store().savedWithSettings());
     this.watches = keeper.store().watch(this::onTable);
+  }
+
+  private void sendToNewerLeader(PoolRequest request) {
+    if (leaderKnowsSettings()) {
+      send(request);
+    }
+  }
+
+  private boolean leaderKnowsSettings() {
+    return member
+        .decider()
+        .flatMap(it -> it.leaderAt(world.nanoTime()))
+        .filter(it -> !daemonsWithoutSettings().contains(it.instanceId()))
+        .isPresent();
   }
 
   private void seeEdits(Supplier<PoolTable> next) {
@@ -252,6 +272,7 @@ public final class PoolMember {
         Stream.concat(difference.entries().content().stream(), difference.dropped().stream())
             .filter(name -> !before.pool(name).isSameVersion(value.pool(name)))
             .toList();
+    dropped.see(changed.stream().map(value::pool).filter(keeper.store()::isKnown).toList());
     listeners.forEach(listener -> listener.accept(changed));
   }
 
@@ -309,6 +330,7 @@ public final class PoolMember {
     stopped = true;
     watches.forEach(KvStore.Watch::cancel);
     undone.stop();
+    dropped.stop();
     commands.stop();
     snapshots.stop();
     keeper.stop();
@@ -338,6 +360,14 @@ public final class PoolMember {
   }
 
   /**
+   * The instances of daemons that would drop the settings and pauses of pools if they led. Any
+   * thread.
+   */
+  public List<String> daemonsWithoutSettings() {
+    return older.before(ProtocolLevel.JOB_ENTRIES_AND_POOL_SETTINGS);
+  }
+
+  /**
    * Whether every daemon that could lead tells a stand-in from a worker's own daemon. Any thread.
    */
   public boolean allowsStandIns() {
@@ -361,8 +391,22 @@ public final class PoolMember {
     if (kind == PoolKind.ELECTION && request.hasRemove()) {
       return older.refusal(ProtocolLevel.CRASHED_ELECTIONS, "the removal of elections");
     }
+    if (request.hasPromote()) {
+      return older.refusal(ProtocolLevel.JOB_ENTRIES_AND_POOL_SETTINGS, "resign --to");
+    }
+    if (request.hasConfigure()) {
+      // An older daemon that has returned must not keep a pool from resuming.
+      boolean turnsOff = Settings.areDefault(request.getConfigure()) && leaderKnowsSettings();
+      return turnsOff ? Optional.empty() : older.refusalOfSettings();
+    }
     Pool pool = table.pool(request.getPool());
-    Optional<PoolResult> unstorable = keeper.store().refusalOfEdit(request, pool);
+    Optional<PoolResult> unstorable =
+        keeper
+            .store()
+            .refusalOfEdit(request, pool)
+            .or(
+                () ->
+                    request.getEdit().hasSettings() ? older.refusalOfSettings() : Optional.empty());
     if (unstorable.isPresent() || !pool.isRemoved() || !policy.creates(request)) {
       return unstorable;
     }
@@ -409,7 +453,12 @@ public final class PoolMember {
     if (Upload.isNeeded(request)) {
       return UPLOAD_PATIENCE;
     }
-    return request.hasEdit() || request.hasRemove() ? EDIT_PATIENCE : PATIENCE;
+    return request.hasEdit()
+            || request.hasRemove()
+            || request.hasConfigure()
+            || request.hasPromote()
+        ? EDIT_PATIENCE
+        : PATIENCE;
   }
 
   private CompletionStage<PoolResult> submit(PoolRequest request) {

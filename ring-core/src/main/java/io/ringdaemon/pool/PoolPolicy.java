@@ -1,11 +1,20 @@
 package io.ringdaemon.pool;
 
 import io.ringdaemon.kv.Hashes;
+import io.ringdaemon.pool.internal.ItemColumns;
+import io.ringdaemon.pool.internal.Settings;
+import io.ringdaemon.pool.internal.WorkerState;
+import io.ringdaemon.pool.internal.placement.Demand;
+import io.ringdaemon.pool.internal.placement.Moves;
+import io.ringdaemon.pool.internal.placement.Planner;
+import io.ringdaemon.pool.internal.placement.Taker;
 import io.ringdaemon.proto.PoolEventRecord.Kind;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.proto.PoolSettings;
 import io.ringdaemon.proto.PoolWorker;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,7 +25,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A pool has a list that somebody has given, and spreads it with {@link Balancer}. It looks for the
+ * A pool has a list that somebody has given, and spreads it with {@link Planner}. It looks for the
  * causes of failures and crashes among its items and its workers.
  */
 final class PoolPolicy implements Policy {
@@ -64,16 +73,71 @@ final class PoolPolicy implements Policy {
     setbacks.onCrash(worker, held, died);
   }
 
+  /**
+   * While items are failing, the others are only levelled when the workers, the list or the
+   * settings change.
+   */
   @Override
   public Moves plan(Standing now) {
-    boolean changed =
-        now.listChanged() || !takers(now.workers()).equals(takers(now.room().before().workers()));
-    return Balancer.plan(
-        now.listed(),
-        inOrderOfChoice(now.room(), now.workers()),
-        now.grants(),
-        now.setbacks(),
-        changed);
+    if (now.settings().getPaused()) {
+      return new Moves(Map.of(), List.copyOf(now.grants().keySet()));
+    }
+    boolean levels =
+        now.setbacks().failing().isEmpty()
+            || now.changed()
+            || !takers(now.workers()).equals(takers(now.room().before().workers()));
+    List<Taker> workers =
+        inOrderOfChoice(now.room(), now.workers()).stream()
+            .filter(Pool::isResponsive)
+            .map(it -> taker(now.settings(), it))
+            .toList();
+    Moves moves =
+        Planner.plan(
+            new Planner.Input(
+                demands(now), workers, levels, Settings.affectPlacement(now.settings())));
+    now.grants().keySet().stream()
+        .filter(item -> !now.listed().contains(item))
+        .forEach(moves.recalls()::add);
+    return moves;
+  }
+
+  private static Taker taker(PoolSettings settings, PoolWorker worker) {
+    boolean lastChoice = WorkerState.of(worker) == WorkerState.PAUSED;
+    return new Taker(
+        worker.getId(),
+        Pool.capacity(worker),
+        Settings.size(settings, worker),
+        worker.getZone(),
+        worker.getWaiting(),
+        lastChoice);
+  }
+
+  /** Without the items that sit out a pause. */
+  private static List<Demand> demands(Standing now) {
+    ItemColumns columns = now.listed().columns(now.settings());
+    Set<String> failing = now.setbacks().failing();
+    List<Demand> demands = new ArrayList<>();
+    for (int i = 0; i < now.listed().names().size(); i++) {
+      String item = now.listed().names().get(i);
+      History history = now.setbacks().of(item);
+      Optional<Grant> grant = Optional.ofNullable(now.grants().get(item));
+      if (grant.isPresent() || history.pausedAt() == 0) {
+        demands.add(
+            new Demand(
+                item,
+                columns.weightAt(i),
+                columns.zoneAt(i),
+                history.suspicion(),
+                grant,
+                now.nextWorkers().getOrDefault(item, ""),
+                failing.contains(item)
+                    ? Optional.of(
+                        new Demand.Failure(
+                            history.failedOn(), history.streak(), history.restarts()))
+                    : Optional.empty()));
+      }
+    }
+    return demands;
   }
 
   /** What decides about the share of each worker. */
@@ -83,7 +147,13 @@ final class PoolPolicy implements Policy {
         .collect(
             Collectors.toMap(
                 PoolWorker::getId,
-                it -> List.of(it.getIncarnation(), Pool.capacity(it), it.getPaused())));
+                it ->
+                    List.of(
+                        it.getIncarnation(),
+                        Pool.capacity(it),
+                        it.getPaused(),
+                        it.getWaiting(),
+                        it.getZone())));
   }
 
   /**

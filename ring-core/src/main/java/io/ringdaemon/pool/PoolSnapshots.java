@@ -1,12 +1,15 @@
 package io.ringdaemon.pool;
 
+import com.google.protobuf.ByteString;
 import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.ProtobufLimit;
+import io.ringdaemon.pool.internal.Settings;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.proto.PoolSettings;
 import io.ringdaemon.proto.SnapshotEntry;
 import io.ringdaemon.proto.SnapshotPart;
 import io.ringdaemon.proto.SnapshotResult.Effect;
@@ -23,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Pools or elections in a snapshot. It has each pool's list, which is restored by an ordinary edit.
- * Of elections it has only the highest epoch, because their candidates create them.
+ * Pools or elections in a snapshot. It has each pool's list and settings, which are restored by an
+ * ordinary edit. Of elections it has only the highest epoch, because their candidates create them.
  */
 record PoolSnapshots(World world, PoolKind kind, PoolKeeper keeper)
     implements SnapshotTable<PoolTable> {
@@ -64,11 +67,17 @@ record PoolSnapshots(World world, PoolKind kind, PoolKeeper keeper)
   private static SnapshotEntry entry(Pool pool) {
     ItemList list = pool.known().listed();
     int items = list.names().size();
+    PoolSettings settings = pool.settings();
     return SnapshotEntry.newBuilder()
         .setName(pool.name())
         .setContent(list.asEdit().toByteString())
         .setSummary(
-            items + (items == 1 ? " item" : " items") + (list.hasData() ? " with data" : ""))
+            items
+                + (items == 1 ? " item" : " items")
+                + (list.hasData() ? " with data" : "")
+                + (settings.getPaused() ? ", paused" : "")
+                + (Settings.affectPlacement(settings) ? ", " + Settings.options(settings) : ""))
+        .setSettings(Settings.areDefault(settings) ? ByteString.EMPTY : settings.toByteString())
         .build();
   }
 
@@ -94,6 +103,13 @@ record PoolSnapshots(World world, PoolKind kind, PoolKeeper keeper)
                 .store()
                 .olderDaemons()
                 .refusal(ProtocolLevel.SNAPSHOTS, kind.plural())
+                .or(
+                    () ->
+                        keeper
+                            .store()
+                            .olderDaemons()
+                            .refusalOfSettings()
+                            .filter(any -> !entry.getSettings().isEmpty()))
                 .orElseGet(() -> draft.apply(request)));
         next = next.with(new PoolEntry(draft.build(0)));
       }
@@ -168,7 +184,10 @@ record PoolSnapshots(World world, PoolKind kind, PoolKeeper keeper)
   private PoolRequest request(SnapshotEntry entry) {
     PoolEdit saved =
         ProtobufLimit.parse(entry.getContent().toByteArray(), PoolEdit.getDefaultInstance());
+    PoolSettings settings =
+        ProtobufLimit.parse(entry.getSettings().toByteArray(), PoolSettings.getDefaultInstance());
     if (kind != PoolKind.POOL
+        || !Settings.columns(settings).stream().allMatch(Settings::isName)
         || !PoolLimits.isPoolName(entry.getName())
         || !PoolCodec.isValid(saved.getItemsList(), saved.getDataList().asByteStringList())) {
       throw new MalformedValueException("a list with an invalid name or item");
@@ -178,6 +197,7 @@ record PoolSnapshots(World world, PoolKind kind, PoolKeeper keeper)
         .setEdit(
             PoolEdit.newBuilder()
                 .setForce(true)
+                .setSettings(settings.toBuilder().setWhole(true))
                 .addAllItems(saved.getItemsList())
                 .addAllData(saved.getDataList()))
         .build();
@@ -189,7 +209,9 @@ record PoolSnapshots(World world, PoolKind kind, PoolKeeper keeper)
     }
     ItemList list = pool.known().listed();
     ItemList edited = list.edited(edit);
-    return edited.names().equals(list.names()) && edited.asMap().equals(list.asMap())
+    return edited.names().equals(list.names())
+            && edited.asMap().equals(list.asMap())
+            && Settings.areSame(pool.settings(), edit.getSettings())
         ? Effect.SAME
         : Effect.DIFFERENT;
   }

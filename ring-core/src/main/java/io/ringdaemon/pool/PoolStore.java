@@ -278,6 +278,14 @@ final class PoolStore {
     return large.map(LargePools::atStart).orElseGet(main::atStart);
   }
 
+  /** The entries on the disk that have settings. Large pools lack their items here. */
+  List<Pool> savedWithSettings() {
+    return tables.stream()
+        .flatMap(it -> it.atStart().pools().stream())
+        .filter(it -> it.record().hasSettings())
+        .toList();
+  }
+
   /** False for a large pool that only looks removed, because a part of it hasn't arrived. */
   boolean isKnown(Pool pool) {
     return !pool.isRemoved()

@@ -58,6 +58,7 @@ final class PoolTimers {
   private final LeaseTimers<Incarnation, Mark> leases = new LeaseTimers<>(MAX_TIMERS);
   private final InheritedLeases<Incarnation> inherited = new InheritedLeases<>();
   private final LeaseTimers<String, Long> pauses = new LeaseTimers<>(MAX_TIMERS);
+  private final LeaseTimers<String, String> joins = new LeaseTimers<>(MAX_TIMERS);
 
   /** Since when each version has been known that has granted or paused an item with a setback. */
   private final LeaseTimers<Long, Long> versions = new LeaseTimers<>(PoolLimits.MAX_ITEMS);
@@ -110,6 +111,7 @@ final class PoolTimers {
     for (PoolWorker worker : pool.workers()) { // ask about all, because that starts their timers
       due |= isOver(worker, now) || needsMark(worker, now);
       due |= hasSatOutPause(worker, now) || isForgiven(worker, now);
+      due |= hasSatOutJoinDelay(pool, worker, now);
     }
     due |= !newlyStuck(pool, now).isEmpty() || isAbandoned(pool, now);
     due |= !resumed(pool, now).isEmpty();
@@ -127,6 +129,9 @@ final class PoolTimers {
         draft.endPause(worker.getId());
       } else if (isForgiven(worker, now)) {
         draft.forgive(worker.getId());
+      }
+      if (hasSatOutJoinDelay(pool, worker, now)) {
+        draft.endJoinDelay(worker.getId());
       }
     }
     draft.recover(recovered(pool, now));
@@ -187,6 +192,12 @@ final class PoolTimers {
   private boolean hasSatOutPause(PoolWorker worker, long now) {
     return worker.getPaused() != 0
         && pauses.sinceMark(worker.getId(), worker.getPaused(), now) > worker.getPause();
+  }
+
+  private boolean hasSatOutJoinDelay(Pool pool, PoolWorker worker, long now) {
+    return worker.getWaiting()
+        && joins.sinceMark(worker.getId(), worker.getIncarnation(), now)
+            > pool.settings().getJoinDelay();
   }
 
   private boolean isForgiven(PoolWorker worker, long now) {

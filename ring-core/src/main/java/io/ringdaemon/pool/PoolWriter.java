@@ -53,6 +53,7 @@ final class PoolWriter {
   private final String name;
   private final Policy policy;
   private final PoolTimers timers;
+  private final WorkerZones zones;
 
   /** Requests that are answered once the next version is stored. */
   private final List<Waiting> waiting = new ArrayList<>();
@@ -69,10 +70,18 @@ final class PoolWriter {
   private @Nullable Pool proposed;
 
   private boolean writing; // or waiting for its turn to write
+  private boolean hasMovesLeft; // from the last plan
   private long wroteAt;
   private long floor;
 
-  PoolWriter(World world, PoolStore store, VersionNumbers versions, Policy policy, String name) {
+  PoolWriter(
+      World world,
+      PoolStore store,
+      VersionNumbers versions,
+      Policy policy,
+      WorkerZones zones,
+      String name) {
+    this.zones = zones;
     this.policy = policy;
     this.timers = new PoolTimers(policy, store::millisAlone);
     this.world = world;
@@ -110,7 +119,10 @@ final class PoolWriter {
   /** On the leader, several times a second. */
   void tick(Pool latest) {
     checkOwn(latest);
-    if (timers.isDue(latest, millis()) || confirmed == null) {
+    if (timers.isDue(latest, millis())
+        || confirmed == null
+        || hasMovesLeft
+        || !zones.changes(latest.settings(), latest.workers()).isEmpty()) {
       writeSoon();
     }
   }
@@ -190,7 +202,9 @@ final class PoolWriter {
     // The list decides where a version is stored, so try the edits first.
     PoolDraft trial = new PoolDraft(policy, room, 0, 0);
     store.stamper().ifPresent(trial::stampAs);
-    edits.forEach(it -> trial.apply(it.request));
+    batch.stream()
+        .filter(it -> edits.contains(it) || it.request.hasConfigure() || it.request.hasDropped())
+        .forEach(it -> trial.apply(it.request));
     Place place = store.place(room);
     place
         .prepare(trial.items())
@@ -239,8 +253,9 @@ final class PoolWriter {
       }
     }
     timers.expire(before, draft, millis());
+    draft.locateWorkers(zones);
     if (timers.mayAssign(draft, millis())) {
-      draft.assign();
+      hasMovesLeft = !draft.assign(hasMovesLeft);
     }
     Pool after = draft.build(Math.max(before.record().getTimestamp(), now.getEpochSecond()));
     if (!place.accepts(base.room(), after)) {

@@ -46,6 +46,7 @@ record Receipts(List<PoolReceipt> latest) {
     PoolChange change = result.getChange();
     boolean hasEffect =
         result.getAdded() + result.getRemoved() + change.getChanged() > 0
+            || change.getSettings()
             || (result.hasChange() && request.getEdit().getVerb() == PoolEdit.Verb.RESTART);
     if (!hasEffect || (request.getEditId() == 0 && latest.isEmpty())) {
       return this;

@@ -2,6 +2,7 @@ package io.ringdaemon.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.pool.internal.elections.Succession;
 import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolRenewal;
 import io.ringdaemon.proto.PoolRequest;
@@ -11,6 +12,7 @@ import io.ringdaemon.proto.PoolWorker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,7 +65,7 @@ class ElectionRulesTest {
         new PoolDraft(
             new ElectionPolicy(), new Room(table, request.getPool(), false), 1, ++version);
     assertThat(draft.apply(request).getDecision()).isEqualTo(Decision.DONE);
-    draft.assign();
+    draft.assign(false);
     table = table.with(new PoolEntry(draft.build(1_800_000_000)));
     return table.pool(request.getPool());
   }
@@ -110,6 +112,42 @@ class ElectionRulesTest {
             .setLeave(candidate(number))
             .setCrashed(crashed)
             .build());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, false", "3, false", "1, true"})
+  void aPromotedCandidateLeadsNextUnlessItHasGone(int number, boolean goes) {
+    IntStream.range(0, 4).forEach(this::stand);
+    PoolRequest.Builder promotion = PoolRequest.newBuilder().setPool("billing");
+    Holder first =
+        apply(promotion.setPromote(candidate(0).getId()).build())
+            .holder(PoolKind.LEAD)
+            .orElseThrow();
+    String id = candidate(number).getId();
+    assertThat(apply(promotion.setPromote(id).build()).holder(PoolKind.LEAD)).isEmpty();
+    if (goes) {
+      leave("billing", number, false);
+    }
+    Pool after =
+        apply(
+            renewal(
+                "billing",
+                PoolRenewal.newBuilder()
+                    .setWorker(candidate(0))
+                    .setSeen(1)
+                    .putReleased(PoolKind.LEAD, first.epoch())));
+    assertThat(after.grants().get(PoolKind.LEAD).worker())
+        .isNotEqualTo(first.worker().getId())
+        .matches(it -> it.equals(id) != goes);
+  }
+
+  @Test
+  void aCandidateThatCannotLeadIsNotPromoted() {
+    List<PoolWorker> drained = List.of(candidate(1).setReady(true).setDrained(true).build());
+    assertThat(Succession.refusalOfPromotion("billing", "web-1-4711", drained).orElseThrow())
+        .contains("its host is drained");
+    assertThat(Succession.refusalOfPromotion("billing", "web-1", drained).orElseThrow())
+        .contains("has no candidate web-1");
   }
 
   /** Lets the time pass in which nobody renews a lease. */

@@ -31,7 +31,7 @@ class ListEditsTest {
     for (PoolRequest.Builder request : requests) {
       result = draft.apply(request.build());
     }
-    draft.assign();
+    draft.assign(false);
     pool = draft.build(1_800_000_000);
     return result;
   }

@@ -37,7 +37,7 @@ class PoolDraftTest {
             1_800_000_000,
             ++version);
     PoolResult result = draft.apply(request.build());
-    draft.assign();
+    draft.assign(false);
     pool = draft.build(1_800_000_000);
     return result;
   }

@@ -27,7 +27,7 @@ class RoomTest {
     PoolDraft draft =
         new PoolDraft(policy, new Room(table, name, table.pool(name).isLarge()), 1, ++version);
     List<PoolResult> results = requests.stream().map(it -> draft.apply(it.build())).toList();
-    draft.assign();
+    draft.assign(false);
     table = table.with(new PoolEntry(draft.build(1_800_000_000)));
     return results.get(results.size() - 1);
   }

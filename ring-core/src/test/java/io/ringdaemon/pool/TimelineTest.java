@@ -38,7 +38,7 @@ class TimelineTest {
     Room room = new Room(others.with(new PoolEntry(pool)), pool.name(), pool.isLarge());
     PoolDraft draft = new PoolDraft(policy, room, 1, version);
     change.accept(draft);
-    draft.assign();
+    draft.assign(false);
     pool = draft.build(version / 1_000);
   }
 

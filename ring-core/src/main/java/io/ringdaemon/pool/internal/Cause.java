@@ -19,6 +19,7 @@ public enum Cause {
   REMOVED(PoolCause.POOL_CAUSE_REMOVED, "the item was taken off the list"),
   RESTARTED(PoolCause.POOL_CAUSE_RESTARTED, "an operator restarted the item"),
   OUTDATED(PoolCause.POOL_CAUSE_OUTDATED, "the other side of a partition had a higher epoch"),
+  PAUSED(PoolCause.POOL_CAUSE_PAUSED, "an operator paused the pool"),
   UNKNOWN(PoolCause.POOL_CAUSE_UNKNOWN, "a daemon of another release decided it");
 
   private static final Cause[] BY_NUMBER =

@@ -7,19 +7,24 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Compares the data of items as JSON (RFC 8259): the order of fields, spaces, escapes and the
- * spelling of numbers don't count. Data that isn't an object or array, or that repeats a field, is
- * compared as text. Pure.
+ * Reads and compares the data of items as JSON (RFC 8259): the order of fields, spaces, escapes and
+ * the spelling of numbers don't count. Data that isn't an object or array, or that repeats a field,
+ * is compared as text. Pure.
  *
  * <p>The clients' reader won't do, because it would hide real changes: it rounds numbers to
  * doubles, and drops a repeated field.
  */
 final class JsonData {
   private static final int MAX_DEPTH = 64;
+
+  /** A number with more zeros keeps its exponent as text. */
+  private static final int MAX_ZEROS = 20;
+
   private static final Pattern NUMBER =
       Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d{1,4})?");
 
@@ -54,6 +59,29 @@ final class JsonData {
 
   static boolean same(String one, String other) {
     return one.equals(other) || meaning(one).equals(meaning(other));
+  }
+
+  /** A new map; empty unless the text is an object. */
+  @SuppressWarnings("unchecked") // value() makes no other maps
+  static Optional<Map<String, Object>> fields(String text) {
+    return text.stripLeading().startsWith("{") && meaning(text) instanceof Map<?, ?> fields
+        ? Optional.of((Map<String, Object>) fields)
+        : Optional.empty();
+  }
+
+  /**
+   * A string or number of {@link #fields} as text: "" if it is missing or null, or the name is "".
+   * Empty for any other value.
+   */
+  static Optional<String> scalar(Map<String, Object> fields, String name) {
+    Object value = name.isEmpty() ? Word.NULL : fields.getOrDefault(name, Word.NULL);
+    if (value instanceof BigDecimal number) {
+      return Optional.of(
+          Math.abs(number.scale()) > MAX_ZEROS ? number.toString() : number.toPlainString());
+    }
+    return value instanceof String string
+        ? Optional.of(string.strip())
+        : Optional.of("").filter(any -> value == Word.NULL);
   }
 
   /** A map, a list, or else the text itself. */
@@ -106,12 +134,28 @@ final class JsonData {
 
   /** After its first quote. */
   private String string() {
+    int end = text.indexOf('"', at);
+    if (end >= 0 && isLiteral(end)) { // the usual case, and several times as fast
+      String literal = text.substring(at, end);
+      at = end + 1;
+      return literal;
+    }
     StringBuilder string = new StringBuilder();
     for (char c = next(); c != '"'; c = next()) {
       require(c >= ' ');
       string.append(c == '\\' ? escaped() : c);
     }
     return string.toString();
+  }
+
+  private boolean isLiteral(int end) {
+    for (int i = at; i < end; i++) {
+      char c = text.charAt(i);
+      if (c < ' ' || c == '\\') {
+        return false;
+      }
+    }
+    return true;
   }
 
   private char escaped() {

@@ -2,10 +2,7 @@ package io.ringdaemon.table.internal;
 
 import java.util.concurrent.CompletionStage;
 
-/**
- * Keeps an operator's edits from being lost in silence, in a ring without voters. Confined to the
- * loop.
- */
+/** Keeps an operator's edits from being lost in silence. Confined to the loop. */
 public interface EditNotes {
   /**
    * Notes the edits that are being made again, in words; empty if there are none. If the process
@@ -13,7 +10,9 @@ public interface EditNotes {
    */
   void notePendingEdits(String text);
 
-  /** Keeps edits that a merge has undone for good, in words. The first line names them. */
+  /**
+   * Keeps edits that a merge or an older leader has undone, in words. The first line names them.
+   */
   void keepUndoneEdits(String text);
 
   /**

@@ -27,13 +27,19 @@ import tools.jackson.databind.JsonNode;
       "",
       "Examples:",
       "  ring-daemon resign",
+      "  ring-daemon resign billing --to=web-2",
       "  ring-daemon resign default --url=http://127.0.0.1:7981",
       "",
-      "Exit codes: 0 success, 1 no leader or no such ring, 2 wrong usage, 3 can't reach the daemon"
+      "Exit codes: 0 success, 1 refused, no leader or no such ring, 2 wrong usage, 3 can't reach the daemon"
     })
 final class ResignCommand extends ClientCommand {
   /** A new leader usually takes over within a second. */
   private static final Duration WAIT = Duration.ofSeconds(1);
+
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  /** Outlasts the usual lease and stop time of a leader that has died. */
+  private static final Duration MAX_HANDOVER = Duration.ofMinutes(1);
 
   @Parameters(
       paramLabel = "NAME",
@@ -46,8 +52,22 @@ final class ResignCommand extends ClientCommand {
       description = "Evict an application's leader that is stuck. Its task may then run twice.")
   private boolean force;
 
+  @Option(
+      names = "--to",
+      paramLabel = "ID",
+      description = "Hand the lead of an application to this candidate, and wait until it has it.")
+  private Optional<String> to = Optional.empty();
+
   @Override
   protected int ask(DaemonClient daemon) {
+    if (to.isPresent()) {
+      if (force || name.isEmpty() || to.get().isEmpty()) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "--to needs the NAME of an election and the ID of a candidate, and doesn't go with --force.");
+      }
+      return promote(daemon, name.get(), to.get());
+    }
     if (force) {
       return evict(
           daemon,
@@ -71,18 +91,55 @@ final class ResignCommand extends ClientCommand {
     return ExitCode.OK;
   }
 
+  private int promote(DaemonClient daemon, String election, String candidate) {
+    String path = "/api/v1/elections/" + PercentEncoding.encode(election);
+    Answer answer =
+        daemon.change(
+            "POST", path + "/candidates/" + PercentEncoding.encode(candidate) + "/promote", null);
+    if (answer.absent() && !answer.isProblem("unknown-election")) {
+      throw new CommandFailure(ExitCode.NO, "This daemon is too old for --to. Upgrade it.");
+    }
+    String id = Table.field(answer.orFail().body(), "promotedId");
+    long began = daemon.ticker().nanoTime();
+    Optional<String> leader = candidateThatIs("leader", daemon, path);
+    while (leader.isEmpty() && daemon.ticker().nanoTime() - began < MAX_HANDOVER.toNanos()) {
+      daemon.ticker().pause(POLL);
+      leader = candidateThatIs("leader", daemon, path);
+    }
+    if (!leader.equals(Optional.of(id))) {
+      throw new CommandFailure(
+          ExitCode.NO,
+          Printable.text(
+              "%s doesn't lead: %s. See \"ring-daemon elections %s\"."
+                  .formatted(
+                      id,
+                      leader.map(it -> it + " does").orElse("after a minute, nobody does yet"),
+                      election)));
+    }
+    if (json()) {
+      printJson(answer.body());
+    } else {
+      out().println(Printable.text(id + " is the leader now."));
+    }
+    return ExitCode.OK;
+  }
+
+  private static Optional<String> candidateThatIs(String status, DaemonClient daemon, String path) {
+    return daemon
+        .get(path)
+        .orFail()
+        .body()
+        .path("candidates")
+        .valueStream()
+        .filter(it -> Table.field(it, "status").equals(status))
+        .map(it -> Table.field(it, "id"))
+        .findFirst();
+  }
+
   private int evict(DaemonClient daemon, String election) {
     String path = "/api/v1/elections/" + PercentEncoding.encode(election);
     String id =
-        daemon
-            .get(path)
-            .orFail()
-            .body()
-            .path("candidates")
-            .valueStream()
-            .filter(it -> Table.field(it, "status").equals("stuck"))
-            .map(it -> Table.field(it, "id"))
-            .findFirst()
+        candidateThatIs("stuck", daemon, path)
             .orElseThrow(
                 () ->
                     new CommandFailure(ExitCode.NO, "The leader isn't stuck. Leave out --force."));

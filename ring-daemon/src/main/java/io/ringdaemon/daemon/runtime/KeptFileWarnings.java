@@ -87,8 +87,9 @@ public final class KeptFileWarnings implements Feature {
       case UNDONE ->
           warning(
               "undone edit",
-              "Edits were undone when hosts met again%s.".formatted(detail),
-              "The version of another host is in use. This host's is kept in %s.".formatted(file),
+              "Edits were undone by another leader%s.".formatted(detail),
+              "It had missed them, or runs an older release. This host's version is kept in %s."
+                  .formatted(file),
               "Read that file, and make the edits again that you still want. Then delete it.");
       case HOLD ->
           warning(

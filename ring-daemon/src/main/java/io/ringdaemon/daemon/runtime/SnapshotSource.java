@@ -19,4 +19,9 @@ public interface SnapshotSource {
    * table is.
    */
   List<Place> snapshotPlaces();
+
+  /** Whether this source has pools, and every daemon that could lead knows their settings. */
+  default boolean restoresPoolSettings() {
+    return false;
+  }
 }

@@ -9,16 +9,21 @@ import io.ringdaemon.feature.workers.EventsJson;
 import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.WorkerApi;
+import io.ringdaemon.pool.Holder;
 import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.PoolKind;
+import io.ringdaemon.pool.PoolLimits;
 import io.ringdaemon.pool.internal.elections.CandidateObstacle;
 import io.ringdaemon.proto.PoolRenewal;
 import io.ringdaemon.proto.PoolRequest;
+import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.api.Gauges;
+import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.http.Access;
 import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.HttpProblem;
@@ -26,6 +31,7 @@ import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +42,8 @@ import java.util.function.Supplier;
 
 /** Elections among the processes of applications (docs/leader.md). Each is a pool of one item. */
 public final class ApplicationElections implements Feature, SnapshotSource {
+  private record PromotionJson(String election, String promotedId) {}
+
   private final PoolRing.Source source;
   private final String self;
   private final WorkerApi candidates;
@@ -106,6 +114,7 @@ public final class ApplicationElections implements Feature, SnapshotSource {
             election + "/events",
             HttpHandler.now(request -> EventsJson.response(ring(), request.pathParam("election"))))
         .on("POST", election + "/candidates/{id}/evict", candidates::evict)
+        .on("POST", election + "/candidates/{id}/promote", request -> promote(request, state))
         .on("POST", election + "/candidates/{id}", Access.WORK, request -> renew(request, state))
         .on("DELETE", election + "/candidates/{id}", Access.WORK, candidates::leave);
   }
@@ -117,6 +126,43 @@ public final class ApplicationElections implements Feature, SnapshotSource {
         ApplicationElection.of(ring, ring.named(candidates.about(request).getPool())),
         strength(),
         request);
+  }
+
+  /** A ring shows its leader by the ID of its instance, so that ID counts too. */
+  private CompletionStage<Response> promote(Request request, DaemonState state) {
+    PoolRequest.Builder promotion = candidates.about(request);
+    if (state
+        .view(promotion.getPool())
+        .filter(it -> !it.options().isOfApplications())
+        .isPresent()) {
+      throw refused(
+          "%s is a ring of daemons, whose next leader can't be chosen. Leave out --to."
+              .formatted(promotion.getPool()));
+    }
+    Pool election = source.get().named(promotion.getPool()).pool();
+    String given = request.pathParam("id");
+    if (!PoolLimits.isWorkerId(given)) {
+      throw HttpProblem.invalidParameter("id", "Invalid id: use the ID of a candidate.");
+    }
+    String id =
+        election
+            .worker(given)
+            .or(
+                () ->
+                    election
+                        .holder(PoolKind.LEAD)
+                        .map(Holder::worker)
+                        .filter(it -> it.getInstance().equals(given)))
+            .or(
+                () ->
+                    election.workers().stream()
+                        .filter(it -> it.getInstance().equals(given))
+                        .max(Comparator.comparing(Pool::canTakeItems)))
+            .map(PoolWorker::getId)
+            .orElse(given);
+    return candidates.submit(
+        promotion.setPromote(id),
+        done -> Json.response(200, new PromotionJson(election.name(), id)));
   }
 
   private CompletionStage<Response> remove(Request request) {

@@ -16,7 +16,7 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Reads and checks the JSON that sets or changes the list of a pool.
+ * Reads and checks the JSON that sets or changes the list or the settings of a pool.
  *
  * @param ifMatch the same as the header. An older daemon ignores that, but refuses this field.
  */
@@ -30,9 +30,28 @@ record ListBody(PoolEdit edit, Optional<String> ifMatch) {
           "restart",
           PoolEdit.Verb.RESTART);
 
+  /** The body of a POST. Workers may send it, so it has no settings. */
+  static ListBody creation(Body.Bytes json) {
+    return wholeList(read(json, List.of("items", "count", "ifMatch")));
+  }
+
   /** The body of a PUT. */
   static ListBody list(Body.Bytes json) {
-    var body = read(json, List.of("items", "count", "ifMatch"));
+    var body = read(json, List.of("items", "count", "settings", "ifMatch"));
+    return body.has("settings") && !body.has("items") && !body.has("count")
+        ? noItems(body)
+        : wholeList(body);
+  }
+
+  private static ListBody noItems(JsonBody body) {
+    return of(body, PoolEdit.newBuilder().setVerb(PoolEdit.Verb.ADD));
+  }
+
+  boolean hasOnlySettings() {
+    return edit.hasSettings() && edit.getVerb() == PoolEdit.Verb.ADD && edit.getItemsCount() == 0;
+  }
+
+  private static ListBody wholeList(JsonBody body) {
     body.requireOneOf("items", "count");
     return of(
         body,
@@ -46,10 +65,17 @@ record ListBody(PoolEdit edit, Optional<String> ifMatch) {
 
   /** The body of a PATCH. */
   static ListBody change(Body.Bytes json) {
-    var body = read(json, List.of("add", "remove", "restart", "ifMatch"));
+    var body = read(json, List.of("add", "remove", "restart", "settings", "ifMatch"));
     var given = VERBS.entrySet().stream().filter(it -> body.has(it.getKey())).toList();
+    if (given.isEmpty() && body.has("settings")) {
+      return noItems(body);
+    }
+    if (body.has("restart") && body.has("settings")) {
+      throw HttpProblem.invalidParameter("settings", "Give either \"restart\" or \"settings\".");
+    }
     if (given.size() != 1) {
-      throw HttpProblem.invalidParameter("add", "Give one of \"add\", \"remove\" and \"restart\".");
+      throw HttpProblem.invalidParameter(
+          "add", "Give one of \"add\", \"remove\" and \"restart\", or \"settings\".");
     }
     PoolEdit.Builder edit = items(body, given.get(0).getKey()).setVerb(given.get(0).getValue());
     return of(body, body.has("add") ? edit : edit.clearData());
@@ -74,6 +100,9 @@ record ListBody(PoolEdit edit, Optional<String> ifMatch) {
     Optional<String> tag = body.text("ifMatch").filter(it -> it.matches("\"?\\w{1,64}\"?"));
     if (body.has("ifMatch") && tag.isEmpty()) {
       throw body.wrong("ifMatch", "the list's ETag");
+    }
+    if (body.has("settings")) {
+      edit.setSettings(SettingsJson.read(body));
     }
     return new ListBody(edit.build(), tag.map(it -> it.replace("\"", "")));
   }

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.pools;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ringdaemon.feature.workers.ChangeReport;
+import io.ringdaemon.feature.workers.PlacementView;
 import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.PoolView.ItemView;
@@ -11,6 +12,7 @@ import io.ringdaemon.feature.workers.WorkerApi;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.proto.PoolSettings;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.Printable;
@@ -20,7 +22,9 @@ import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.IfMatch;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
+import java.math.BigDecimal;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +50,9 @@ final class PoolApi {
       int unassigned,
       int failing,
       int stuck,
-      int restarting) {}
+      int restarting,
+      long version,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer stopping) {}
 
   private record PoolJson(
       String pool,
@@ -55,8 +61,14 @@ final class PoolApi {
       String strength,
       long version,
       @Nullable String etag,
+      SettingsJson settings,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String pausedAt,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String pausedBy,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer outsideZone,
       List<WorkerJson> workers,
       List<ItemJson> items) {}
+
+  private record PauseJson(String pool, boolean paused, long version) {}
 
   private record UploadJson(String pool, @Nullable Integer percentStored) {}
 
@@ -67,7 +79,11 @@ final class PoolApi {
       @Nullable String address,
       int items,
       @Nullable Integer max,
-      List<String> stuck) {}
+      List<String> stuck,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BigDecimal load,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BigDecimal share,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String zone,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean waiting) {}
 
   private record ItemJson(
       String pool,
@@ -81,6 +97,8 @@ final class PoolApi {
       List<TermJson> formerWorkers,
       @Nullable String reason,
       int restarts,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BigDecimal weight,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String zone,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) String data) {}
 
   private final Supplier<PoolRing> ring;
@@ -116,12 +134,15 @@ final class PoolApi {
         pool.with(Status.UNASSIGNED).size(),
         pool.with(Status.FAILING).size(),
         pool.stuckCount(),
-        pool.with(Status.RESTARTING).size());
+        pool.with(Status.RESTARTING).size(),
+        pool.pool().version(),
+        pool.isPaused() ? pool.pool().grants().size() : null);
   }
 
   Response one(Request request) {
     PoolView pool = ring.get().named(request.pathParam("pool"));
     String tag = request.mayChange() ? pool.pool().tag() : "";
+    PoolSettings settings = pool.pool().settings();
     PoolJson json =
         new PoolJson(
             pool.name(),
@@ -130,6 +151,10 @@ final class PoolApi {
             ring.get().strength(),
             pool.pool().version(),
             Json.orNull(tag),
+            SettingsJson.of(settings),
+            pool.isPaused() ? Json.time(Instant.ofEpochMilli(settings.getPausedAt())) : null,
+            Json.orNull(settings.getPausedBy()),
+            pool.placement().hasZones() ? pool.placement().outsideZone() : null,
             pool.pool().workers().stream().map(worker -> json(pool, worker, request)).toList(),
             List.of());
     return tagged(Json.withList(json, pool.items(), item -> json(pool, item, request)), tag);
@@ -157,6 +182,7 @@ final class PoolApi {
   }
 
   private static WorkerJson json(PoolView pool, PoolWorker worker, Request request) {
+    PlacementView placement = pool.placement();
     return new WorkerJson(
         worker.getId(),
         PoolView.status(worker),
@@ -164,7 +190,11 @@ final class PoolApi {
         Json.orNull(worker.getAddress()),
         pool.count(worker),
         worker.hasMax() ? worker.getMax() : null,
-        pool.stuck(worker).stream().map(item -> shown(item, request)).toList());
+        pool.stuck(worker).stream().map(item -> shown(item, request)).toList(),
+        placement.showsLoads() ? placement.load(worker) : null,
+        placement.showsLoads() ? placement.share(worker) : null,
+        Json.orNull(worker.getZone()),
+        pool.pool().settings().getJoinDelay() > 0 ? worker.getWaiting() : null);
   }
 
   /** Workers get the names of their items anyway, and need them whole to look them up. */
@@ -186,6 +216,8 @@ final class PoolApi {
         TermJson.of(pool.formerTerms(item.name())),
         Json.orNull(item.reason(request.mayChange())),
         item.restarts(),
+        pool.placement().weight(item.name()).orElse(null),
+        Json.orNull(pool.placement().zone(item.name())),
         request.mayChange() ? pool.pool().data(item.name()) : "");
   }
 
@@ -229,7 +261,7 @@ final class PoolApi {
   /** Creates a pool unless there is one. Workers may do that only by option. */
   CompletionStage<Response> create(Request request) {
     requireMemory(request);
-    ListBody body = ListBody.list(request.body());
+    ListBody body = ListBody.creation(request.body());
     PoolEdit edit = body.edit().toBuilder().setVerb(PoolEdit.Verb.CREATE).build();
     // An edit that adds nothing asks the leader whether the pool exists. Older leaders know it,
     // too.
@@ -272,9 +304,26 @@ final class PoolApi {
             .isPresent();
     PoolEdit edit = body.edit().toBuilder().setForce(force).build();
     int restarted = edit.getVerb() == PoolEdit.Verb.RESTART ? edit.getItemsCount() : 0;
+    PoolRequest.Builder change =
+        conditional(request, body.ifMatch()).setEditId(new SecureRandom().nextLong());
     return submit(
-        conditional(request, body.ifMatch()).setEdit(edit).setEditId(new SecureRandom().nextLong()),
+        body.hasOnlySettings() ? change.setConfigure(edit.getSettings()) : change.setEdit(edit),
         result -> changed(request, result, restarted));
+  }
+
+  /** Answers once the pause is stored. The work stops after that. */
+  CompletionStage<Response> pause(Request request, boolean paused) {
+    return submit(
+        conditional(request, Optional.empty())
+            .setEditId(new SecureRandom().nextLong())
+            .setConfigure(PoolSettings.newBuilder().setPaused(paused)),
+        result ->
+            Json.response(
+                200,
+                new PauseJson(
+                    result.getPool().getName(),
+                    result.getPool().getSettings().getPaused(),
+                    result.getPool().getIndex())));
   }
 
   private PoolRequest.Builder conditional(Request request, Optional<String> inBody) {
@@ -314,6 +363,8 @@ final class PoolApi {
             .put("items", result.getPool().getListed())
             .put("workers", result.getPool().getWorkersCount());
     json.setAll(ChangeReport.json(result, restarted));
+    PoolSettings settings = result.getPool().getSettings();
+    json.putPOJO("settings", SettingsJson.of(settings)).put("paused", settings.getPaused());
     return tagged(Json.response(200, json.put("etag", Json.orNull(tag))), tag);
   }
 

@@ -1,12 +1,15 @@
 package io.ringdaemon.feature.pools;
 
+import io.ringdaemon.feature.workers.PlacementView;
 import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.PoolView.ItemView;
 import io.ringdaemon.feature.workers.PoolView.Status;
 import io.ringdaemon.feature.workers.RingProblems;
 import io.ringdaemon.feature.workers.Terms;
+import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.internal.PoolEvent;
+import io.ringdaemon.pool.internal.Settings;
 import io.ringdaemon.pool.internal.Term;
 import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolWorker;
@@ -20,11 +23,14 @@ import io.ringdaemon.web.page.FeaturePage;
 import io.ringdaemon.web.page.FeaturePage.Output;
 import io.ringdaemon.web.page.Table;
 import io.ringdaemon.web.page.Tile;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.StringJoiner;
 
 /** The page of a pool, and those of its workers and items. Only operators see data and errors. */
 final class PoolPage {
@@ -63,14 +69,21 @@ final class PoolPage {
     return new FeaturePage.Item(pool.name(), links.pool());
   }
 
-  private FeaturePage pool() {
-    return new FeaturePage(
-        PoolPages.WITHOUT_PROBLEMS,
+  private String subject() {
+    String strength =
         ring.strength().equals("strong")
             ? "No two workers hold an item at once. The %s of the ring %s see to that."
                 .formatted(ring.isInStore() ? "leader and the store" : "voters", ring.name())
             : "This pool is advisory: the ring %s has no voters, so each side of a partition works on all items."
-                .formatted(ring.name()),
+                .formatted(ring.name());
+    String options = Settings.options(pool.pool().settings());
+    return options.isEmpty() ? strength : strength + " Settings: " + options;
+  }
+
+  private FeaturePage pool() {
+    return new FeaturePage(
+        PoolPages.WITHOUT_PROBLEMS,
+        subject(),
         FeaturePage.problemsOr(
             PoolPages.WITHOUT_PROBLEMS.withProblems(PoolProblems.of(ring, List.of(pool))),
             PoolPages.WELL),
@@ -90,7 +103,11 @@ final class PoolPage {
             Wording.number(pool.with(Status.HELD).size())
                 + " of "
                 + Wording.number(pool.pool().items().size()),
-            Wording.number(pool.with(Status.MOVING).size()) + " moving"),
+            Wording.number(pool.with(Status.MOVING).size())
+                + " moving"
+                + (pool.placement().hasZones()
+                    ? ", " + Wording.number(pool.placement().outsideZone()) + " outside their zone"
+                    : "")),
         new Tile(
             "Workers",
             Wording.number(counts.getCount()),
@@ -106,21 +123,55 @@ final class PoolPage {
   }
 
   private Table<PoolWorker> workers() {
-    return new Table<>(
-            "Workers",
-            "Start one with \"ring-daemon work %s -- COMMAND\".".formatted(pool.name()),
-            pool.pool().workers())
-        .link("Worker", PoolWorker::getId, PoolWorker::getAddress, it -> workerHref(it.getId()))
-        .status("Status", PoolPage::level, PoolView::status, PoolPage::limit)
-        .text("Host", PoolWorker::getNode)
-        .number("Items", pool::count)
-        .warnIf(it -> level(it) == Level.WARNING)
-        .searchAlso(PoolWorker::getNode)
-        .pagesOf(WORKER_ROWS);
+    Table<PoolWorker> table =
+        new Table<>(
+                "Workers",
+                "Start one with \"ring-daemon work %s -- COMMAND\".".formatted(pool.name()),
+                pool.pool().workers())
+            .link("Worker", PoolWorker::getId, PoolWorker::getAddress, it -> workerHref(it.getId()))
+            .status("Status", PoolPage::level, PoolView::status, this::note)
+            .text("Host", PoolWorker::getNode)
+            .number("Items", pool::count)
+            .warnIf(it -> level(it) == Level.WARNING)
+            .searchAlso(PoolWorker::getNode)
+            .pagesOf(WORKER_ROWS);
+    PlacementView placement = pool.placement();
+    if (placement.hasZones()) {
+      table.text("Zone", PoolWorker::getZone);
+    }
+    return placement.showsLoads()
+        ? table.gauge(
+            "Load", it -> weight(placement.load(it)), this::againstShare, this::partOfShare)
+        : table;
   }
 
-  private static String limit(PoolWorker worker) {
-    return worker.getMax() > 0 ? "at most " + Wording.number(worker.getMax()) : "";
+  /** 0 for a worker without a share. */
+  private double partOfShare(PoolWorker worker) {
+    double share = pool.placement().share(worker).doubleValue();
+    return share == 0 ? 0 : pool.placement().load(worker).doubleValue() / share;
+  }
+
+  private String againstShare(PoolWorker worker) {
+    return Pool.canTakeItems(worker)
+        ? "%d %% of its share of %s"
+            .formatted(
+                Math.round(100 * partOfShare(worker)), weight(pool.placement().share(worker)))
+        : "it has no share";
+  }
+
+  private static String weight(BigDecimal weight) {
+    return String.format(Locale.ROOT, "%,." + weight.scale() + "f", weight);
+  }
+
+  private String note(PoolWorker worker) {
+    StringJoiner note = new StringJoiner(", ");
+    if (worker.getWaiting() && Pool.canTakeItems(worker) && partOfShare(worker) < 1) {
+      note.add("waits for its share");
+    }
+    if (worker.getMax() > 0) {
+      note.add("at most " + Wording.number(worker.getMax()));
+    }
+    return note.toString();
   }
 
   private static Level level(PoolWorker worker) {
@@ -140,27 +191,33 @@ final class PoolPage {
   }
 
   private Table<ItemView> items(String empty, List<ItemView> items) {
-    return new Table<>("Items", empty, items)
-        .link("Item", ItemView::shown, any -> "", it -> links.item(it).href())
-        .status(
-            "Status",
-            it -> it.status().level(),
-            it -> it.status().word(),
-            it -> it.reason(operator))
-        .link(
-            "Worker",
-            PoolPage::workerId,
-            it -> it.worker().map(worker -> "on " + worker.getNode()).orElse(""),
-            it -> workerHref(workerId(it)))
-        .timeIfAny("Since", terms.now(), ItemView::since)
-        .link(
-            "Former worker",
-            this::formerId,
-            it -> terms.last(it.name()).map(term -> term.cause().word()).orElse(""),
-            it -> workerHref(formerId(it)))
-        .number("Restarts", ItemView::restarts)
-        .warnIf(it -> it.status().level() == Level.WARNING)
-        .searchAlso(this::keywords);
+    Table<ItemView> table =
+        new Table<>("Items", empty, items)
+            .link("Item", ItemView::shown, any -> "", it -> links.item(it).href())
+            .status(
+                "Status",
+                it -> it.status().level(),
+                it -> it.status().word(),
+                it -> it.reason(operator))
+            .link(
+                "Worker",
+                PoolPage::workerId,
+                it -> it.worker().map(worker -> "on " + worker.getNode()).orElse(""),
+                it -> workerHref(workerId(it)))
+            .timeIfAny("Since", terms.now(), ItemView::since)
+            .link(
+                "Former worker",
+                this::formerId,
+                it -> terms.last(it.name()).map(term -> term.cause().word()).orElse(""),
+                it -> workerHref(formerId(it)))
+            .number("Restarts", ItemView::restarts)
+            .warnIf(it -> it.status().level() == Level.WARNING)
+            .searchAlso(this::keywords);
+    PlacementView placement = pool.placement();
+    if (placement.hasWeights()) {
+      table.figure("Weight", it -> placement.weight(it.name()).map(PoolPage::weight).orElse(""));
+    }
+    return placement.hasZones() ? table.text("Zone", it -> placement.zone(it.name())) : table;
   }
 
   /** A worker in the pool is found with its present items, and one that is gone with its last. */
@@ -267,6 +324,7 @@ final class PoolPage {
               holder.isEmpty()
                   ? "This item has no worker."
                   : "This item waits until the lease of " + holder + " has ended.";
+          case PAUSED -> "This item has no worker, because the pool is paused.";
           case FAILING -> "The work on this item is failing.";
           case RESTARTING -> "The work on this item ends at once, again and again.";
         };
@@ -280,12 +338,25 @@ final class PoolPage {
     return child(
         item.shown(),
         links.item(item),
-        item.restarts() == 0
-            ? "An item."
-            : "An item, restarted %s.".formatted(Wording.count(item.restarts(), "time", "times")),
+        subject(item),
         List.of(new Finding(item.status().level(), "", what, terms.story(item, "had it"), "")),
         outputs,
         List.of(terms.table(item, "Worker", this::workerHref)));
+  }
+
+  private String subject(ItemView item) {
+    StringJoiner subject = new StringJoiner(", ", "", ".").add("An item");
+    pool.placement()
+        .weight(item.name())
+        .ifPresent(it -> subject.add("with the weight " + weight(it)));
+    String zone = pool.placement().zone(item.name());
+    if (!zone.isEmpty()) {
+      subject.add("in the zone " + zone);
+    }
+    if (item.restarts() > 0) {
+      subject.add("restarted " + Wording.count(item.restarts(), "time", "times"));
+    }
+    return subject.toString();
   }
 
   private FeaturePage child(

@@ -104,7 +104,10 @@ final class PoolPages {
   }
 
   private static Finding.Level level(PoolView pool) {
-    return pool.warns() ? Finding.Level.WARNING : Finding.Level.WELL;
+    if (pool.warns()) {
+      return Finding.Level.WARNING;
+    }
+    return pool.isPaused() ? Finding.Level.NOTICE : Finding.Level.WELL;
   }
 
   private static String href(PoolView pool) {

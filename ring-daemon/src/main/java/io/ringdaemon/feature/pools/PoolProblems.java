@@ -9,6 +9,7 @@ import io.ringdaemon.feature.workers.RingProblems;
 import io.ringdaemon.feature.workers.Terms;
 import io.ringdaemon.internal.ComputedList;
 import io.ringdaemon.pool.PoolKind;
+import io.ringdaemon.pool.internal.Settings;
 import io.ringdaemon.pool.internal.Term;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.Passwords;
@@ -31,9 +32,11 @@ final class PoolProblems {
   static List<Finding> ofEach(PoolRing ring, List<PoolView> pools) {
     List<Finding> problems = new ArrayList<>();
     pools.forEach(pool -> problems.addAll(of(pool, Terms.of(ring, pool))));
+    SettingsFindings.olderDaemons(ring, pools).ifPresent(problems::add);
     for (PoolView pool : pools) {
       pool.sharedName(PoolKind.POOL).ifPresent(problems::add);
       OtherLists.notice(pool).ifPresent(problems::add);
+      problems.addAll(SettingsFindings.notices(pool));
     }
     return problems;
   }
@@ -118,13 +121,8 @@ final class PoolProblems {
                     names(items)),
             "The work was told to stop, but hasn't ended. No other worker gets an item before it has.",
             "Restart that worker on %s. If you can't, and the work may run twice: ring-daemon pool %s --evict=%s --force"
-                .formatted(worker.getNode(), pool.name(), shellWord(worker.getId())));
+                .formatted(worker.getNode(), pool.name(), Settings.shellWord(worker.getId())));
     String href = new PoolLinks(pool).worker(worker.getId()).href();
     return Optional.of(problem.with(new Finding.Details(href, "")));
-  }
-
-  /** A worker chooses its ID, and an operator may paste the command into a shell. */
-  private static String shellWord(String text) {
-    return text.matches("[\\w.@:-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 }

@@ -112,6 +112,8 @@ public final class Pools implements Feature, SnapshotSource {
         .on("PUT", pool, api::put)
         .on("PATCH", pool, api::patch)
         .on("DELETE", pool, api::remove)
+        .on("POST", pool + "/pause", request -> api.pause(request, true))
+        .on("POST", pool + "/resume", request -> api.pause(request, false))
         .on("POST", pool + "/workers/{id}/evict", workers::evict)
         .on("POST", pool + "/workers/{id}", Access.WORK, this::renew)
         .on("DELETE", pool + "/workers/{id}", Access.WORK, workers::leave);
@@ -144,7 +146,7 @@ public final class Pools implements Feature, SnapshotSource {
                     "ring_daemon_pool_unassigned_items",
                     "Items without a worker that renews its lease; all of them while this node sees no leader.",
                     pool ->
-                        ring().hasLeader()
+                        ring().hasLeader() || pool.isPaused()
                             ? pool.with(Status.UNASSIGNED).size()
                             : pool.pool().items().size())
                 .add(
@@ -192,6 +194,11 @@ public final class Pools implements Feature, SnapshotSource {
   @Override
   public List<Place> snapshotPlaces() {
     return source.snapshotPlaces();
+  }
+
+  @Override
+  public boolean restoresPoolSettings() {
+    return source.shown().filter(it -> it.member().daemonsWithoutSettings().isEmpty()).isPresent();
   }
 
   @Override

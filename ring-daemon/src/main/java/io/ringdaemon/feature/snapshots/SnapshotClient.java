@@ -111,6 +111,10 @@ final class SnapshotClient {
     }
   }
 
+  boolean restoresPoolSettings() {
+    return patiently(this::overview).path("poolSettings").asBoolean(false);
+  }
+
   private static List<Place> places(JsonNode overview) {
     return overview
         .path("tables")

@@ -35,7 +35,7 @@ import tools.jackson.databind.node.ObjectNode;
     description = {
       "Save the cluster's data to a file, or restore it",
       "",
-      "A snapshot has the lists of pools, each job's last turn and pause, the keys of Consul's API, and the highest epochs. Restore it into a running cluster with any hosts and any store, before the applications start. Nothing changes unless all of it fits, and a restore can be repeated."
+      "A snapshot has the lists and settings of pools, each job's last turn and pause, the keys of Consul's API, and the highest epochs. Restore it into a running cluster with any hosts and any store, before the applications start. Nothing changes unless all of it fits, and a restore can be repeated."
     },
     footer = {
       "",
@@ -81,7 +81,7 @@ public final class SnapshotCommand extends ClientCommand {
 
   @Option(
       names = "--replace",
-      description = "With restore: replace lists, pauses and keys that exist and differ.")
+      description = "With restore: replace lists, settings, pauses and keys that exist and differ.")
   private boolean replace;
 
   @Option(
@@ -277,6 +277,11 @@ public final class SnapshotCommand extends ClientCommand {
             ExitCode.NO,
             "The snapshot has %s, and this daemon keeps none. %s".formatted(name, remedy));
       }
+    }
+    if (PoolSettingsTable.isNeeded(content) && !client.restoresPoolSettings()) {
+      throw new CommandFailure(
+          ExitCode.NO,
+          "The snapshot has settings or pauses of pools, which an older daemon would drop. Upgrade all daemons.");
     }
     RestoreReport plan = new RestoreReport(content, client.check(content, replace), replace);
     if (dryRun) {

@@ -90,7 +90,8 @@ final class SnapshotFile {
     return ((int) Files.getAttribute(file, "unix:mode") & TYPE_BITS) == PIPE;
   }
 
-  private static void writeTo(OutputStream out, SnapshotContent content) throws IOException {
+  private static void writeTo(OutputStream out, SnapshotContent snapshot) throws IOException {
+    SnapshotContent content = PoolSettingsTable.split(snapshot);
     CRC32C checksum = new CRC32C();
     content.writeTo(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
     String line =
@@ -119,7 +120,7 @@ final class SnapshotFile {
       }
       CodedInputStream content = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
       content.enableAliasing(true); // a copy would double the memory
-      return SnapshotContent.parseFrom(content);
+      return PoolSettingsTable.join(SnapshotContent.parseFrom(content));
     } catch (InvalidProtocolBufferException malformed) {
       throw damaged(file, "its content can't be read");
     } catch (IOException failed) {

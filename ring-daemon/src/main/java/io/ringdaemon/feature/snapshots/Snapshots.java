@@ -45,7 +45,8 @@ public final class Snapshots implements Feature {
       List.of("action", "ring", "transfer", "step", "replace", "more", "last", "data");
   private static final long MAX_WAIT_SECONDS = 5;
 
-  private record PlacesJson(List<PlaceJson> tables, String cluster, List<String> losses) {}
+  private record PlacesJson(
+      List<PlaceJson> tables, String cluster, List<String> losses, boolean poolSettings) {}
 
   private record PlaceJson(String table, String ring, List<String> only) {}
 
@@ -113,7 +114,8 @@ public final class Snapshots implements Feature {
         new PlacesJson(
             places().map(it -> new PlaceJson(it.table(), it.ring(), it.only())).toList(),
             state.snapshot().node().clusterLabel(),
-            lost.stream().flatMap(it -> it.files().stream()).map(Path::toString).toList()));
+            lost.stream().flatMap(it -> it.files().stream()).map(Path::toString).toList(),
+            sources.stream().anyMatch(SnapshotSource::restoresPoolSettings)));
   }
 
   private CompletionStage<Response> step(Request request) {

@@ -38,6 +38,8 @@ public final class PoolView {
     STUCK("stuck", Finding.Level.WARNING),
     /** It has no worker, or one that doesn't renew its lease. */
     UNASSIGNED("unassigned", Finding.Level.WARNING),
+    /** It has no worker, because an operator has paused the pool. */
+    PAUSED("paused", Finding.Level.NOTICE),
     FAILING("failing", Finding.Level.WARNING),
     /** Its work ends at once without a failure, again and again. */
     RESTARTING("restarting", Finding.Level.WARNING);
@@ -90,6 +92,7 @@ public final class PoolView {
   }
 
   private final Pool pool;
+  private final PlacementView placement;
   private final Map<String, List<String>> stuckByWorker = new LinkedHashMap<>();
   private final Set<String> stuck = new HashSet<>();
   private final Map<String, PoolFailure> failures = new HashMap<>();
@@ -99,6 +102,7 @@ public final class PoolView {
 
   public PoolView(Pool pool) {
     this.pool = pool;
+    this.placement = new PlacementView(pool);
     // The items of a silent or evicted worker move when its lease ends, so they aren't stuck.
     for (PoolWorker worker : pool.workers()) {
       if (Pool.isResponsive(worker)) {
@@ -118,6 +122,8 @@ public final class PoolView {
     Status status;
     if (stuck.contains(name)) {
       status = Status.STUCK;
+    } else if (isPaused()) {
+      status = grant.isPresent() ? Status.MOVING : Status.PAUSED;
     } else if (pool.failing().contains(name)) {
       status = Status.FAILING;
     } else if (pool.history(name).keepsRestarting()) {
@@ -138,6 +144,14 @@ public final class PoolView {
 
   public Pool pool() {
     return pool;
+  }
+
+  public PlacementView placement() {
+    return placement;
+  }
+
+  public boolean isPaused() {
+    return pool.settings().getPaused();
   }
 
   public String name() {
@@ -197,6 +211,9 @@ public final class PoolView {
     if (!stuck.isEmpty()) {
       return "stuck";
     }
+    if (isPaused()) {
+      return "paused";
+    }
     if (!with(Status.FAILING).isEmpty()) {
       return "failing";
     }
@@ -237,7 +254,8 @@ public final class PoolView {
    * failing.
    */
   public boolean isHandedOverBy(String node) {
-    return workersOn(node).anyMatch(PoolWorker::getDrained)
+    return !isPaused()
+        && workersOn(node).anyMatch(PoolWorker::getDrained)
         && pool.items().stream()
             .anyMatch(item -> !pool.grants().containsKey(item) && !pool.failing().contains(item));
   }

@@ -588,6 +588,18 @@ final class OpenApiTest {
         new Call("POST " + worker + "/evict", "/api/v1/pools/p/workers/w/evict"),
         new Call("GET " + pool, "/api/v1/pools/stuck"),
         new Call("POST " + worker + "/evict", "/api/v1/pools/stuck/workers/w/evict"),
+        new Call(
+            "PATCH " + pool,
+            "/api/v1/pools/p",
+            json,
+"""
+{"add": [{"name": "a", "data": "{\\"w\\": 1.5, \\"z\\": \\"x\\"}"}],
+ "settings": {"joinDelay": "1m", "weightColumn": "w", "zoneColumn": "z"}}
+"""),
+        new Call("POST " + pool + "/resume", "/api/v1/pools/p/resume"),
+        new Call("POST " + pool + "/resume", "/api/v1/pools/q/resume"),
+        new Call("POST " + pool + "/pause", "/api/v1/pools/p/pause"),
+        new Call("POST " + pool + "/pause", "/api/v1/pools/q/pause"),
         new Call("GET /api/v1/pools", "/api/v1/pools"),
         new Call("GET " + pool, "/api/v1/pools/p"),
         new Call("GET " + pool, "/api/v1/pools/q"),
@@ -624,6 +636,9 @@ final class OpenApiTest {
         new Call("GET " + election + "/events", "/api/v1/elections/e/events"),
         new Call("GET " + election + "/events", "/api/v1/elections/none/events"),
         new Call("GET /elections", "/elections"),
+        new Call("POST " + candidate + "/promote", "/api/v1/elections/e/candidates/c/promote"),
+        new Call("POST " + candidate, "/api/v1/elections/stuck/candidates/w", json, first),
+        new Call("POST " + candidate + "/promote", "/api/v1/elections/stuck/candidates/w/promote"),
         new Call("POST " + candidate + "/evict", "/api/v1/elections/e/candidates/c/evict"),
         new Call("POST " + candidate + "/evict", "/api/v1/elections/stuck/candidates/w/evict"),
         new Call("DELETE " + election, "/api/v1/elections/stuck"),

@@ -166,6 +166,34 @@ final class ReleasedWorkers implements AutoCloseable {
   }
 
   /**
+   * The programs get other data during their grants, which must restart nothing. Then they sit out
+   * a pause.
+   */
+  void checkSettings() throws IOException {
+    long starts = starts();
+    Files.writeString(
+        folder.resolve("weights.csv"), "name,cost\n0,10\n1,10\n2,10\n3,1\n4,1\n5,1\n");
+    assertThat(
+            Commands.run(
+                node, "pool clients --weight-column=cost --items=" + folder.resolve("weights.csv")))
+        .startsWith("0 ");
+    cluster.until(LIMIT, "the added items run", () -> starts() >= starts + 3);
+    assertThat(Commands.run(node, "pool clients --pause")).startsWith("0 ");
+    assertThat(starts()).isEqualTo(starts + 3);
+    assertThat(Commands.run(node, "pool clients --count=3 --weight-column=")).startsWith("0 ");
+    assertThat(Commands.run(node, "pool clients --resume")).startsWith("0 ");
+    awaitWork();
+  }
+
+  private long starts() throws IOException {
+    long starts = 0;
+    for (Process worker : workers.values()) {
+      starts += programs.output(worker).lines().filter(it -> it.matches("\\d \\d+")).count();
+    }
+    return starts;
+  }
+
+  /**
    * A drain succeeds. It names these programs unless their libraries report hand-overs, but never
    * the released {@code register}, which moves no data.
    */

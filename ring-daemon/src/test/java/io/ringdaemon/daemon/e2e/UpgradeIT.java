@@ -652,6 +652,7 @@ class UpgradeIT {
       try (ReleasedWorkers workers = new ReleasedWorkers(cluster, cluster.node("one"), folder)) {
         workers.start(checkout, hasElectionsAndLargePools);
         workers.awaitWork();
+        workers.checkSettings();
         workers.checkDrain(
             released, Files.readString(checkout.resolve("docs/api.md")).contains("handover="));
         workers.stop();

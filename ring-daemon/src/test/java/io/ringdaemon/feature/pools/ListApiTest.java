@@ -21,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Conditions on a list, and what each role sees of it. */
@@ -86,6 +88,44 @@ class ListApiTest {
     assertThat(ask("PUT", POOL, "{\"count\": 1, \"ifMatch\": \"\"}").status()).isEqualTo(400);
     assertThat(ask("PUT", POOL, LIST, "if-match", "").status()).isEqualTo(400);
     assertThat(json(site.get(POOL)).path("items")).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "[]",
+        "{\"joinDelay\": \"2h\"}",
+        "{\"shareBy\": \"\"}",
+        "{\"weightColumn\": 1}",
+        "{\"paused\": true}"
+      })
+  void invalidSettingsAreRefused(String settings) {
+    assertThat(ask("PATCH", POOL, "{\"settings\": " + settings + "}").status()).isEqualTo(400);
+  }
+
+  @Test
+  @Tag("slow")
+  void onlyOperatorsSetSettingsAndReadersSeeTheirColumns() {
+    String list =
+        """
+      {"items": [{"name": "door", "data": "{\\"w\\": 1500, \\"z\\": \\"<i>\\", \\"key\\": \\"tulip\\"}"}]}
+      """;
+    String tag = ask("PUT", POOL, list).headers().get("ETag");
+    assertThat(
+            ask("PATCH", POOL, "{\"settings\": {\"weightColumn\": \"w\", \"zoneColumn\": \"z\"}}")
+                .headers())
+        .containsEntry("ETag", tag);
+    ask("PUT", POOL, "{\"settings\": {\"joinDelay\": \"30s\"}}");
+    ask("PUT", POOL, list);
+    assertThat(site.get(POOL).body())
+        .contains("\"joinDelay\":\"30s\"", "\"weight\":1500,\"zone\":\"<i>\"")
+        .doesNotContain("tulip");
+    assertThat(site.page("/pools/cameras").body())
+        .contains("--weight-column=w", "1,500", "&lt;i&gt;")
+        .doesNotContain("tulip", "<i>");
+    assertThat(ask("POST", POOL + "/pause", "", "authorization", "Bearer " + WORKER).status())
+        .isEqualTo(403);
+    assertThat(ask("POST", POOL, "{\"count\": 1, \"settings\": {}}").status()).isEqualTo(400);
   }
 
   @Test

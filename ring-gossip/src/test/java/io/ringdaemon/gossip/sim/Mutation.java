@@ -728,15 +728,15 @@ record Mutation(String name, String source, String text, String replacement, Str
               "pool-with-bad-workers"),
           new Mutation(
               "pools: a failing worker isn't paused",
-              CORE + "pool/Balancer.java",
-              "return WorkerState.of(worker) == WorkerState.PAUSED;",
-              "return false;",
+              CORE + "pool/PoolPolicy.java",
+              "WorkerState.of(worker) == WorkerState.PAUSED",
+              "false",
               "pool-with-bad-workers"),
           new Mutation(
               "pools: items under way aren't counted",
-              CORE + "pool/Balancer.java",
-              "i < balancer.underWay",
-              "i < 0",
+              CORE + "pool/internal/placement/Planner.java",
+              "spread(underWay);",
+              "",
               "pool-moves-little"),
           new Mutation(
               "pools: the first assignment doesn't wait",
@@ -752,9 +752,9 @@ record Mutation(String name, String source, String text, String replacement, Str
               "pool-moves-little"),
           new Mutation(
               "pools: a failing item doesn't pause",
-              CORE + "pool/Balancer.java",
-              "&& setbacks.of(item).pausedAt() == 0",
-              "",
+              CORE + "pool/PoolPolicy.java",
+              "history.pausedAt() == 0",
+              "true",
               "items-that-fail"),
           new Mutation(
               "pools: nobody looks for the item that crashes workers",
@@ -771,7 +771,7 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "pools: changed data restarts nothing",
               CORE + "pool/PoolDraft.java",
-              "|| !list.utf8(item).equals(old.utf8(item))",
+              "|| withOtherData.contains(item)",
               "",
               "items-with-data"),
           new Mutation(

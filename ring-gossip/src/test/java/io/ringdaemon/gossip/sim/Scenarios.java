@@ -67,6 +67,7 @@ public final class Scenarios {
             LeaseStories.ALL,
             PoolStories.ALL,
             ItemStories.ALL,
+            SettingsStories.ALL,
             CandidateStories.ALL,
             FallbackStories.ALL,
             LostHostStories.ALL,

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -28,8 +30,21 @@ public final class Table<T> {
    * @param note stands below its text in small letters
    * @param href where it leads; empty if it isn't a link
    * @param style of a status, a class of the style sheet; otherwise empty
+   * @param bar of a gauge: how many percent of its bar are filled
    */
-  public record Cell(String text, String note, String href, String style) {
+  public record Cell(String text, String note, String href, String style, OptionalInt bar) {
+    Cell(String text, String note, String href, String style) {
+      this(text, note, href, style, OptionalInt.empty());
+    }
+
+    /** Its class in a table of which a phone shows only a part. */
+    public String part() {
+      if (bar.isPresent()) {
+        return "gauge";
+      }
+      return style.isEmpty() ? "wide-only" : "status";
+    }
+
     Cell(String text, String note) {
       this(text, note, "", "");
     }
@@ -57,7 +72,7 @@ public final class Table<T> {
       return rows.stream().anyMatch(row -> !row.actions.isEmpty());
     }
 
-    /** Whether a phone shows only name and status, because each row links to the rest. */
+    /** Whether a phone shows only name, status and gauge, because each row links to the rest. */
     public boolean isShort() {
       return rows.stream().noneMatch(row -> row.cells.get(0).href.isEmpty());
     }
@@ -115,8 +130,30 @@ public final class Table<T> {
   }
 
   public Table<T> number(String column, ToLongFunction<T> number) {
+    return figure(column, item -> Wording.number(number.applyAsLong(item)));
+  }
+
+  /** A column of numbers that are already written out. */
+  public Table<T> figure(String column, Function<T, String> text) {
+    columns.put(new Column(column, true), item -> new Cell(text.apply(item), ""));
+    return this;
+  }
+
+  /** A column of bars. A {@code ratio} of 1 reaches the mark in their middle. */
+  public Table<T> gauge(
+      String column,
+      Function<T, String> text,
+      Function<T, String> note,
+      ToDoubleFunction<T> ratio) {
     columns.put(
-        new Column(column, true), item -> new Cell(Wording.number(number.applyAsLong(item)), ""));
+        new Column(column, false),
+        item ->
+            new Cell(
+                text.apply(item),
+                note.apply(item),
+                "",
+                "",
+                OptionalInt.of((int) Math.min(100, Math.round(50 * ratio.applyAsDouble(item))))));
     return this;
   }
 

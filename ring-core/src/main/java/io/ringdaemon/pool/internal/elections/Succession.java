@@ -5,6 +5,7 @@ import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolWorker;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -35,6 +36,25 @@ public final class Succession {
         .map(it -> new Candidate(it, lowestToken(election, it)))
         .min(PREFERENCE)
         .map(Candidate::worker);
+  }
+
+  /** Why an operator can't make the candidate with this ID the next leader; empty if they can. */
+  public static Optional<String> refusalOfPromotion(
+      String election, String id, Collection<PoolWorker> candidates) {
+    Optional<PoolWorker> candidate =
+        candidates.stream().filter(it -> it.getId().equals(id)).findFirst();
+    if (candidate.isEmpty()) {
+      return Optional.of(
+          "The election %1$s has no candidate %2$s. \"ring-daemon elections %1$s\" lists them."
+              .formatted(election, id));
+    }
+    var vacancy =
+        new CandidateObstacle.Election(
+            election, List.copyOf(candidates), Optional.empty(), Optional.empty());
+    return candidate
+        .filter(it -> !WorkerState.of(it).canTakeItems())
+        .flatMap(it -> CandidateObstacle.of(vacancy, it))
+        .map(why -> "%s can't lead: %s. Nothing has changed.".formatted(id, why.text()));
   }
 
   /** The name by which a candidate appears in the ring that has the election's name. */

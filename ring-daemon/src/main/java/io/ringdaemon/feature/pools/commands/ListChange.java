@@ -9,8 +9,10 @@ import io.ringdaemon.feature.workers.ChangeReport;
 import io.ringdaemon.feature.workers.ItemChecks;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.PoolLimits;
+import io.ringdaemon.pool.internal.ItemColumns;
 import io.ringdaemon.pool.internal.Lists;
 import io.ringdaemon.proto.PoolEdit.Verb;
+import io.ringdaemon.proto.PoolSettings;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.health.Wording;
@@ -100,10 +102,15 @@ record ListChange(Verb verb, Map<String, String> items) {
             .mapToLong(
                 it -> it.getKey().getBytes(StandardCharsets.UTF_8).length + it.getValue().size())
             .sum();
-    return after.isEmpty() && !force
+    return after.isEmpty() && !force && verb != Verb.ADD
         ? Optional.of(
             "The list would be empty, which stops all work. If you mean that, use --force.")
         : PoolLimits.tooLong(after.size(), bytes);
+  }
+
+  /** The same for the weights and zones that the list would have. */
+  Optional<String> refusalOfColumns(Map<String, String> list, PoolSettings settings) {
+    return new ItemColumns(Lists.edited(Lists.of(list), verb, Lists.of(items)), settings).refusal();
   }
 
   /** {@code report} is the daemon's answer or a preview, and {@code has} the verb for that. */

@@ -10,25 +10,24 @@ import io.ringdaemon.daemon.console.Prompt;
 import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.pool.internal.Lists;
 import io.ringdaemon.proto.PoolEdit.Verb;
-import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code pool [NAME]}: lists pools, shows one, or changes its list. */
+/** {@code pool [NAME]}: lists pools, shows one, or changes its list or its settings. */
 @Command(
     name = "pool",
     description = {
@@ -46,6 +45,7 @@ import tools.jackson.databind.node.ObjectNode;
       "  ring-daemon pool cameras --export=cameras.csv",
       "  ring-daemon pool partitions --count=64",
       "  ring-daemon pool cameras --add=door --add=yard",
+      "  ring-daemon pool cameras --join-delay=30s --weight-column=bitrate",
       "  ring-daemon pool cameras",
       "",
       "Exit codes: 0 success, 1 no such pool or refused, 2 wrong usage, 3 can't reach the daemon"
@@ -98,6 +98,16 @@ public final class PoolCommand extends ClientCommand {
           "Stop the work on an item, or end its pause, and assign it anew. Can be repeated.")
   private List<String> restart = new ArrayList<>();
 
+  @Mixin private SettingsOptions settings = new SettingsOptions();
+
+  @Option(
+      names = "--pause",
+      description = "Stop all work, and wait for that. The workers and the list stay.")
+  private boolean pause;
+
+  @Option(names = "--resume", description = "End the pause.")
+  private boolean resume;
+
   @Option(
       names = "--export",
       paramLabel = "FILE",
@@ -141,6 +151,8 @@ public final class PoolCommand extends ClientCommand {
     String path = "/api/v1/pools" + name.map(it -> "/" + PercentEncoding.encode(it)).orElse("");
     if (delete) {
       delete(daemon, path);
+    } else if (pause || resume) {
+      pauseOrResume(daemon, path);
     } else if (evict.isPresent()) {
       evict(daemon, path, evict.get());
     } else if (export.isPresent()) {
@@ -151,10 +163,8 @@ public final class PoolCommand extends ClientCommand {
       ListChange change = change(daemon, path);
       confirm(change, daemon, path);
       apply(change, daemon, path);
-    } else if (name.isPresent()) {
-      showOne(body(daemon.get(path)));
     } else {
-      showAll(body(daemon.get(path)));
+      show(body(daemon.get(path)));
     }
     return ExitCode.OK;
   }
@@ -168,10 +178,13 @@ public final class PoolCommand extends ClientCommand {
             !add.isEmpty(),
             !remove.isEmpty(),
             !restart.isEmpty());
-    long actions = edits + given(delete, evict.isPresent(), export.isPresent());
+    if (!settings.given().isEmpty() && (edits == 0 || !restart.isEmpty())) {
+      edits++; // settings go with every other change of the list
+    }
+    long actions = edits + given(pause, resume, delete, evict.isPresent(), export.isPresent());
     require(
         actions <= name.stream().count() && name.filter(String::isEmpty).isEmpty(),
-        "Name a pool, and use only one of --items, --count, --add, --remove, --restart, --export, --delete and --evict.");
+        "Name a pool, and use only one of --items, --count, --add, --remove, --restart, --pause, --resume, --export, --delete and --evict. Settings go alone, or with the first four.");
     require(column.isEmpty() || items.isPresent(), "--column belongs to --items.");
     require(
         format.isEmpty() || items.isPresent() || export.isPresent(),
@@ -179,7 +192,7 @@ public final class PoolCommand extends ClientCommand {
     require(data.isEmpty() || add.size() == 1, "--data belongs to a single --add.");
     require(
         edits > 0 || ((delete || !dryRun) && ifMatch.isEmpty()),
-        "--dry-run and --if-match belong to --items, --count, --add, --remove or --restart; --dry-run also to --delete.");
+        "--dry-run and --if-match belong to settings, --items, --count, --add, --remove or --restart; --dry-run also to --delete.");
     return edits > 0;
   }
 
@@ -255,6 +268,26 @@ public final class PoolCommand extends ClientCommand {
     }
   }
 
+  private void pauseOrResume(DaemonClient daemon, String path) {
+    Answer answer = daemon.change("POST", path + (pause ? "/pause" : "/resume"), null);
+    if (answer.absent() && !answer.isProblem("unknown-pool")) {
+      throw new CommandFailure(ExitCode.NO, "This daemon can't pause pools. Upgrade it.");
+    }
+    JsonNode stored = answer.orFail().body();
+    if (pause) {
+      new PauseWait(daemon, name.orElseThrow(), err()).await(stored.path("version").asLong());
+    }
+    if (json()) {
+      printJson(stored);
+    } else {
+      out()
+          .printf(
+              "The pool %s is %s.%n",
+              name.orElseThrow(),
+              pause ? "paused, and all its work has stopped" : "no longer paused");
+    }
+  }
+
   private void evict(DaemonClient daemon, String path, String worker) {
     if (worker.isEmpty()) {
       throw new CommandFailure(ExitCode.USAGE, "--evict is empty. Give the ID of a worker.");
@@ -294,7 +327,7 @@ public final class PoolCommand extends ClientCommand {
     if (count.isPresent()) {
       return ListChange.ofCount(count.get());
     }
-    if (!add.isEmpty()) {
+    if (remove.isEmpty() && restart.isEmpty()) { // with settings alone, this adds nothing
       return ListChange.of(Verb.ADD, add, data.map(ItemFile::data).orElse(""));
     }
     return remove.isEmpty()
@@ -310,11 +343,15 @@ public final class PoolCommand extends ClientCommand {
         ifMatch
             .filter(tag -> creates || !tag.replace("\"", "").equals(Table.field(pool, "etag")))
             .map(stale -> Lists.STALE)
-            .or(() -> change.refusal(list, force));
+            .or(() -> change.refusal(list, force))
+            .or(
+                () ->
+                    change.refusalOfColumns(list, SettingsOptions.parse(settings.appliedTo(pool))));
     if (refusal.isPresent()) {
       throw new CommandFailure(ExitCode.NO, refusal.get());
     }
     ObjectNode preview = change.preview(list).put("pool", name.orElseThrow()).put("dryRun", true);
+    preview.set("settings", settings.appliedTo(pool));
     report(change, "would have", preview.put("etag", pool.path("etag").stringValue(null)));
     endDryRun();
   }
@@ -349,6 +386,9 @@ public final class PoolCommand extends ClientCommand {
   private void apply(ListChange change, DaemonClient daemon, String path) {
     ObjectNode request = change.request();
     ifMatch.ifPresent(tag -> request.put("ifMatch", tag));
+    if (!settings.given().isEmpty()) {
+      request.set("settings", settings.given());
+    }
     String target = path + (force ? "?force=true" : "");
     Answer answer =
         ListUpload.isNeeded(change.items())
@@ -357,7 +397,10 @@ public final class PoolCommand extends ClientCommand {
     // The request has been checked here, so a daemon that finds it invalid or too large has other
     // rules.
     boolean isRecent =
-        request.findValue("data") != null || ifMatch.isPresent() || !restart.isEmpty();
+        request.findValue("data") != null
+            || request.has("settings")
+            || ifMatch.isPresent()
+            || !restart.isEmpty();
     if (answer.status() == 413 || (answer.status() == 400 && isRecent)) {
       throw new CommandFailure(
           ExitCode.NO, answer.problem() + " If the daemon is too old for this, upgrade it.");
@@ -368,6 +411,10 @@ public final class PoolCommand extends ClientCommand {
       return;
     }
     String pool = Table.field(changed, "pool");
+    if (changed.path("paused").asBoolean(false)) {
+      err()
+          .println("It is paused. Start its work with \"ring-daemon pool " + pool + " --resume\".");
+    }
     if (changed.path("workers").asLong() == 0) {
       err()
           .println(
@@ -384,6 +431,9 @@ public final class PoolCommand extends ClientCommand {
   private void report(ListChange change, String has, JsonNode report) {
     String pool = Printable.text(Table.field(report, "pool"));
     out().print(json() ? text(report) : change.text(pool, has, report));
+    if (!json() && !settings.given().isEmpty()) {
+      out().println(SettingsOptions.line(report).orElse("Settings: the defaults"));
+    }
     out().flush();
     if (report.path("removed").asLong() < remove.stream().distinct().count()) {
       err()
@@ -429,66 +479,13 @@ public final class PoolCommand extends ClientCommand {
                             ExitCode.USAGE, "Invalid --format: use lines, literal, csv or json.")));
   }
 
-  private void showAll(JsonNode body) {
-    print(
-        body,
-        table(
-            body.path("pools"),
-            "pool",
-            "status",
-            "strength",
-            "items",
-            "workers",
-            "unassigned",
-            "failing",
-            "stuck",
-            "restarting"));
-  }
-
-  private void showOne(JsonNode pool) {
-    if (json()) {
-      printJson(pool);
-      return;
+  private void show(JsonNode answer) {
+    if (name.isEmpty()) {
+      print(answer, PoolText.all(answer));
+    } else if (json()) {
+      printJson(answer);
+    } else {
+      PoolText.print(answer, this::text, out());
     }
-    out()
-        .printf(
-            "The pool %s is %s (%s).%n%n",
-            Table.field(pool, "pool"), Table.field(pool, "status"), Table.field(pool, "strength"));
-    out()
-        .println(
-            text(table(pool.path("workers"), "id", "status", "host", "address", "items", "max")));
-    out()
-        .print(
-            text(
-                table(
-                    pool.path("items"),
-                    "item",
-                    "status",
-                    "worker",
-                    "epoch",
-                    "restarts",
-                    "reason")));
-    // The table lacks stuck items that were taken off the list.
-    for (JsonNode worker : pool.path("workers")) {
-      for (JsonNode item : worker.path("stuck")) {
-        out()
-            .printf(
-                "%s is stuck on the worker %s.%n",
-                Printable.text(Passwords.masked(item.asString())), Table.field(worker, "id"));
-      }
-    }
-  }
-
-  /** A column for each field. */
-  private static Table table(JsonNode rows, String... fields) {
-    Table table =
-        new Table(Stream.of(fields).map(it -> it.toUpperCase(Locale.ROOT)).toArray(String[]::new));
-    rows.forEach(
-        row ->
-            table.row(
-                Stream.of(fields)
-                    .map(it -> Passwords.masked(Table.field(row, it)))
-                    .toArray(String[]::new)));
-    return table;
   }
 }

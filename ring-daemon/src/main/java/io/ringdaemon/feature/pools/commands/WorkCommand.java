@@ -170,7 +170,7 @@ public final class WorkCommand extends CliCommand {
     return false;
   }
 
-  private static Duration duration(String option, String text, Duration min, Duration max) {
+  static Duration duration(String option, String text, Duration min, Duration max) {
     return JsonBody.parseDuration(text, min, max)
         .orElseThrow(
             () ->
