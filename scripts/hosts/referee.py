@@ -11,7 +11,13 @@ import time
 
 from network import begin
 from referee_cluster import BrokenPromise, Cluster, Setup, say
-from referee_events import CLOCK_EVENTS, LONG_ABSENCE, Events, draw_items
+from referee_events import (
+    CLOCK_EVENTS,
+    LONG_ABSENCE,
+    LOSING_SETTINGS,
+    Events,
+    draw_items,
+)
 from referee_store import Consul, Etcd
 from referee_store_events import StoreEvents
 
@@ -28,6 +34,7 @@ def main() -> None:
     parser.add_argument("--defaults", action="store_true", help="the daemons get no more patience or priority than those of users")
     parser.add_argument("--fallbacks", action="store_true", help="the daemons stand in for each other")
     parser.add_argument("--locks", action="store_true", help="also \"consul lock\" and Patroni's client")
+    parser.add_argument("--weights", action="store_true", help="the pool has weights and a join delay; new weights or a pause follow each event")
     parser.add_argument("--two-hosts", action="store_true", help="instead of three voters; the rules are weaker")
     parser.add_argument("--store", choices=["etcd", "consul"], help="three members of it, instead of voters")
     parser.add_argument("--current-etcd", action="store_true", help="that of scripts/partners, instead of the installed one")
@@ -41,7 +48,8 @@ def main() -> None:
         parser.error("the rules for --locks and --fallbacks need voters, so leave out --two-hosts")
     own_clocks = bool(CLOCK_EVENTS.intersection(options.events) if options.events else CLOCK_EVENTS.difference(options.without))
     store = {"etcd": Etcd(options.current_etcd, options.tls), "consul": Consul()}.get(options.store)
-    setup = Setup(options.patience, not (options.two_hosts or store), store, options.fallbacks, options.locks, own_clocks, options.defaults)
+    has_voters = not (options.two_hosts or store)
+    setup = Setup(options.patience, has_voters, store, options.fallbacks, options.locks, own_clocks, options.defaults, options.weights)
     chance, cluster = random.Random(options.seed), Cluster(setup)
     events = StoreEvents(cluster, chance, store) if store else Events(cluster, chance)
     by_name = events.by_name | {FIRST_EVENT: cluster.freeze_work, "load": events.load}
@@ -49,6 +57,8 @@ def main() -> None:
         by_name[LONG_ABSENCE] = lambda: None  # it comes before the work starts
     if unknown := {*(options.events or []), *options.without} - by_name.keys():
         parser.error(f"no event {', '.join(unknown)}; there are: {' '.join(by_name)}")
+    if options.weights:
+        options.without += LOSING_SETTINGS
     begin("go", "javac", "su", "tc", *(["etcd", "etcdctl", "openssl"] if options.store == "etcd" else []), own_clocks=own_clocks)
     say(f"seed {options.seed}")
     done = []

@@ -3,6 +3,7 @@ This also says what must be true of them once the faults have ended."""
 
 import json
 import os
+import random
 import re
 import shutil
 import signal
@@ -45,6 +46,7 @@ JOBS = ("scheduler", "backup", "report", "daily")
 RESTORE = "the restore of the store"
 PAUSED_JOB = "archive"  # runs once, and is then only paused and resumed
 KEY = "/v1/kv/referee/edits"
+SETTINGS = {"joinDelay": "10s", "weightColumn": "cost", "zoneColumn": "", "shareBy": "equal"}  # with --weights
 Items = dict[str, str]  # the data of each item
 
 
@@ -64,6 +66,7 @@ class Setup(NamedTuple):
     has_locks: bool
     has_own_clocks: bool
     has_defaults: bool
+    has_weights: bool
 
     @property
     def can_split(self) -> bool:
@@ -75,6 +78,8 @@ class Cluster:
         self.setup = setup
         self.hosts: list[RefereeHost] = []
         self.items: Items = {}
+        self._weights: dict[str, int] = {}
+        self._chance = random.Random(0)
         self.added_rings: list[str] = []
         self.full_pools: dict[str, int] = {}  # how many items each pool of ballast has
         self.full_keys = 0  # how many keys of ballast the strong locks have
@@ -85,6 +90,7 @@ class Cluster:
         self.damaged: dict[Path, bool] = {}  # the files that the referee has damaged, and whether a warning is still due
         self._outvoted: Collection[RefereeHost] = ()  # the hosts whose later tables the others may have replaced
         self._was_restored = False
+        self.had_older_leader = False  # which has dropped the pause of the pool
         self._losses = ""  # what the warnings have named
         self.rules = Rules()
         self._rules_lock = threading.Lock()
@@ -200,11 +206,37 @@ class Cluster:
                 self.rules.allow_rest(name)
             for name in items:
                 self.rules.expect(name, Work(), float("inf"))
-        file = host.write("cameras.json", json.dumps([{"name": name, "url": data} if data else name for name, data in items.items()]))
-        self.run(host, "pool", "cameras", f"--items={file}")
+        rows: list[object] = [{"name": name, "url": data} if data else name for name, data in items.items()]
+        options = []
+        if self.setup.has_weights:
+            self._weights = {name: self._chance.choice([1, 2, 5, 20]) for name in items}
+            rows = [{"name": name, "url": data, "cost": self._weights[name]} for name, data in items.items()]
+            options = [f"--join-delay={SETTINGS['joinDelay']}", f"--weight-column={SETTINGS['weightColumn']}"]
+        self.run(host, "pool", "cameras", f"--items={host.write('cameras.json', json.dumps(rows))}", *options)
         self.items = items
         with self._rules_lock:
             self.rules.expected |= {name: min(self.rules.expected[name], time.time()) for name in items}
+
+    def pause_pool(self, host: RefereeHost) -> None:
+        self.let_items_rest()
+        self.run(host, "pool", "cameras", "--pause")
+
+    @contextmanager
+    def without_items(self) -> Iterator[None]:
+        """Meanwhile nobody may work on an item, unless the hosts are split."""
+        began = time.time()
+        yield
+        self.pause(2)  # for the journal
+        working = [it for it in self.items if self.rules.progress[it].last_active > began]
+        if working and not self.rules.splits.overlap(began - MERGE_TIME, time.time()):
+            raise BrokenPromise("the pool is paused, but somebody has worked on " + ", ".join(working))
+
+    def await_pause(self) -> None:
+        def obstacle(host: RefereeHost) -> str:
+            statuses = {it["status"] for it in host.get("/pools/cameras").get("items", [])}
+            return "" if statuses == {"paused"} else f"on {host.name}, the items of the paused pool are {statuses}"
+
+        self.wait_out(lambda: next(filter(None, map(obstacle, self.hosts)), ""))
 
     def run(self, host: RefereeHost, *words: str, typed: str = "") -> str:
         """Repeats a refused command, as an operator would. Most commands fail while there is no leader."""
@@ -309,8 +341,8 @@ class Cluster:
         else:
             self._lose_jobs_and_keys()
 
-    def lose_list(self) -> None:
-        """No daemon that runs will know the latest list, so its items may rest until the referee has set it again."""
+    def let_items_rest(self) -> None:
+        """Until the referee has set the list again, or the cluster has recovered."""
         with self._rules_lock:
             self.rules.expected |= dict.fromkeys(self.items, float("inf"))
 
@@ -384,6 +416,7 @@ class Cluster:
         self.wait_out(lambda: self._follow_warnings() or self._resting(since) or next(filter(None, map(self._fault_of, self.hosts)), ""))
         check_logs()
         self.damaged, self._outvoted, self._was_restored, self._losses = {}, (), False, ""
+        self.had_older_leader = False
         with self._rules_lock:
             now = time.time()
             self.rules.expected = {name: min(since, now) for name, since in self.rules.expected.items()}
@@ -420,7 +453,8 @@ class Cluster:
         """Only if a warning names the file."""
         table, kind = KEPT_FILE.findall(file.name)[0]
         table = table.removesuffix(".log")  # a snapshot and its log are set aside together
-        is_explained = {"damaged": host.data / table in self.damaged, "replaced": host in self._outvoted, "undone": self.setup.can_split}
+        may_be_undone = self.setup.can_split or self.had_older_leader
+        is_explained = {"damaged": host.data / table in self.damaged, "replaced": host in self._outvoted, "undone": may_be_undone}
         if not is_explained[kind]:
             raise BrokenPromise(f"{host.name} has set aside {file.name}, which no fault explains")
         warnings = " ".join(text for text in map(json.dumps, warnings_in(host.get("/health"))) if file.name in text)
@@ -477,7 +511,11 @@ class Cluster:
         return ", ".join(f"the deleted {path} has status {status}" for path, status in statuses.items() if status != 404)
 
     def _lost_list(self, host: RefereeHost) -> str:
-        items = host.get("/pools/cameras").get("items", [])
+        pool = host.get("/pools/cameras")
+        items = pool.get("items", [])
+        weights = {it["item"]: it.get("weight") for it in items}
+        if self.setup.has_weights and (pool.get("settings"), weights) != (SETTINGS, self._weights):
+            return f"the pool cameras has the settings {pool.get('settings')}, and the weights {weights} instead of {self._weights}"
         shown = {it["item"]: json.loads(it["data"])["url"] if it.get("data") else "" for it in items}
         return f"the pool cameras has {shown} instead of {self.items}" if shown != self.items else ""
 

@@ -26,6 +26,9 @@ MAX_SMALL_KEYS = 2_500  # more than fit beside six of the largest values
 LOG_RECORD_HEAD = 16
 LOAD_SECONDS = 600
 LAST_WITHOUT_STRONG_LOCKS = "9f43d5e8"
+LAST_WITHOUT_POOL_SETTINGS = "a55a00f5"
+# These take hosts back to an older release while the pool runs, which loses its settings.
+LOSING_SETTINGS = ["upgrade", "older-leader", "move-jobs", "older-daemon"]
 LONG_ABSENCE = "long-absence"
 CLOCK_EVENTS = {"clock-ahead", "clock-behind", LONG_ABSENCE}
 PURGE_SECONDS = 65  # within which each daemon drops its expired tombstones
@@ -77,6 +80,8 @@ class Events:
             "rotate": self.rotate,
             "add-ring": self.add_ring,
             "replace-list": self.replace_list,
+            "pause": self.pause_pool,
+            "promote": self.promote,
             "snapshot": self.snapshot,
             "disaster": self.disaster,
             "fill": self.fill,
@@ -94,6 +99,10 @@ class Events:
         }
         if cluster.setup.has_voters:
             self.by_name |= {"replace-voter": self.replace_host, "wipe-two": self.wipe_two}
+        if cluster.setup.has_voters and cluster.setup.has_weights:
+            self.by_name["drop-pause"] = self.drop_pause
+        if cluster.setup.has_weights:
+            self.by_name["reweigh"] = self.reweigh
         if cluster.setup.has_voters and cluster.setup.has_locks and not cluster.setup.has_fallbacks:
             self.by_name["older-leader"] = self.older_leader
 
@@ -104,7 +113,10 @@ class Events:
             if "older-leader" in positions:  # see older_leader()
                 for later in ("add-ring", "fill"):
                     positions["older-leader"], positions[later] = sorted([positions["older-leader"], positions[later]])
-            yield from sorted(positions.keys() - left_out, key=positions.__getitem__)
+            for name in sorted(positions.keys() - left_out, key=positions.__getitem__):
+                yield name
+                if self._cluster.setup.has_weights:
+                    yield from {self._chance.choice(["reweigh", "pause"])}.difference(left_out)
 
     def lose_host(self) -> None:
         self._power_off(self._victim())
@@ -402,13 +414,7 @@ class Events:
         del host.commands["patroni"]
         host.set_launcher(release(LAST_WITHOUT_STRONG_LOCKS), knows_strong_locks=False)
         host.restart_daemon()
-
-        def follows() -> str:
-            if host.is_ready() and host.request("GET", "/leader", prefix="")[0] != 200:
-                host.command("resign", "default")
-            return "" if host.request("GET", "/leader", prefix="")[0] == 200 else f"{host.name} doesn't lead"
-
-        self._cluster.wait_out(follows)
+        self._make_leader(host)
         status, _ = host.request("PUT", "/v1/kv/alone", "x", timeout=30, prefix="")
         if status == 200 and host.request("GET", "/leader", prefix="")[0] == 200:
             raise BrokenPromise(f"{host.name} runs an older release, and has changed strong locks")
@@ -417,6 +423,57 @@ class Events:
         host.restart_daemon()
         self._cluster.wait_out(lambda: "" if host.is_ready() else f"{host.name} isn't ready")
         self._cluster.run_programs(host)
+
+    def _make_leader(self, host: RefereeHost) -> None:
+        def follows() -> str:
+            if host.is_ready() and host.request("GET", "/leader", prefix="")[0] != 200:
+                host.command("resign", "default")
+            return "" if host.request("GET", "/leader", prefix="")[0] == 200 else f"{host.name} doesn't lead"
+
+        self._cluster.wait_out(follows)
+
+    def reweigh(self) -> None:
+        """With two items for each worker, so that the weights decide. A fault meets the moves."""
+        items = {f"camera-{it}": "" for it in range(24)} | self._cluster.items
+        for _ in range(2):
+            self._cluster.set_list(self._victim(), items)
+        self._during(self._chance.choice(self._faults))
+
+    def pause_pool(self) -> None:
+        cluster = self._cluster
+        off = self._victim() if not cluster.setup.can_split and self._chance.random() < 0.5 else None
+        if off:
+            self._power_off(off)
+        cluster.pause_pool(self._chance.choice(self._others(off)))
+        with cluster.without_items():
+            if self._chance.random() < 0.3:
+                self.blackout()
+            else:
+                self._during(self._kill)
+            cluster.repair()
+            cluster.await_pause()
+        cluster.run(self._victim(), "pool", "cameras", "--resume")
+
+    def drop_pause(self) -> None:
+        """An older release leads while the pool is paused. The others must warn, and restore the pause when it is gone."""
+        cluster, older = self._cluster, self._victim()
+        newer = self._others(older)[0]
+        cluster.pause_pool(newer)
+        cluster.had_older_leader = True
+        older.set_launcher(release(LAST_WITHOUT_POOL_SETTINGS))
+        older.restart_daemon()
+        self._make_leader(older)
+        cluster.wait_out(lambda: "" if "the pause of the pool cameras" in str(newer.get("/health")) else "no warning names the pause")
+        older.set_launcher(PROGRAM)
+        older.restart_daemon()
+        cluster.await_pause()
+        cluster.run(newer, "pool", "cameras", "--resume")
+
+    def promote(self) -> None:
+        for _ in range(3):
+            host = self._victim()
+            candidate = self._chance.choice(host.get("/elections/billing")["candidates"])
+            self._cluster.run(host, "resign", "billing", f"--to={candidate['id']}")
 
     def drain(self) -> None:
         host = self._victim()

@@ -203,7 +203,7 @@ class StoreEvents(Events):
         cluster.edit(witness, draw_items(self._chance))
         cluster.pause(3)
         self._power_off(witness)
-        cluster.lose_list()
+        cluster.let_items_rest()
         self._restore(witness)
         self._run_early(*self._others(witness))
 
