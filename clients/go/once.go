@@ -280,7 +280,9 @@ func (r *jobRun) checkRenewed() {
 func (r *jobRun) end(ctx context.Context, failure error) {
 	r.checkRenewed()
 	query := url.Values{"exit_code": {"0"}}
-	if failure != nil {
+	if ctx.Err() == context.Canceled && (errors.Is(failure, context.Canceled) || errors.Is(failure, context.Cause(ctx))) {
+		query = url.Values{"stopped": {"true"}, "reason": {"It was told to stop."}}
+	} else if failure != nil {
 		text := fmt.Sprint(failure) // its start is kept, because a stack of Go begins with the innermost call
 		text = strings.ToValidUTF8(text[:min(len(text), maxRunError)], "")
 		query = url.Values{"exit_code": {"1"}, "reason": {runReason(failure)}, "stderr": {text}}

@@ -30,9 +30,10 @@ class _Exits:
         atexit.register(self._leave)
         _after_forks(self._after_fork)
 
-    def add(self, leaver: _Leaver) -> None:
+    def add(self, leaver: _Leaver, delays_sigterm: bool = True) -> None:
         self._running.add(leaver)
-        self._sigterm = _delay_fatal_sigterm(self._leave, self._sigterm)
+        if delays_sigterm:
+            self._sigterm = _delay_fatal_sigterm(self._leave, self._sigterm)
         if not self._hooked:
             self._hooked = True
             # The children of multiprocessing and of Celery's pool end with os._exit(), which skips atexit.

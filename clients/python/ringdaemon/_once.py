@@ -20,15 +20,18 @@ from ._checks import _check_seconds, _checked_job, _JobCall
 from ._connection import _Connection, _RequestError
 from ._daemon import _Daemon, _daemon_wait
 from ._errors import JobError, _logger, _WaitLog
+from ._exits import _exits
 from ._forks import _Process, _spawn
 from ._item import _lease_clock
 from ._loops import _BoolOrAwaitable, _MustAwait, _running_loop, _start_thread
 from ._pool_link import _api_path
+from ._signals import _STOP_SIGNALS
 
 _JOB_TIMEOUT = 10  # seconds for a request, of which a daemon waits up to 5 for a leader
 _JOB_RETRY_PAUSE = 0.5
 _END_PATIENCE = 60  # seconds for which the end of a run is reported again
 _GIVE_BACK_TIMEOUT = 4  # seconds, of which a daemon waits up to 3 for a leader
+_STOP_PATIENCE = 3  # seconds for which an exit waits for a cancelled coroutine, or for the daemon
 _RUN_LEASE = 30  # seconds without a renewal after which a run counts as lost
 _MAX_RUN_WARNINGS = 20
 _MAX_DRAINED_JOBS = 1000
@@ -55,6 +58,7 @@ def once(
 
     Call it in every process, from your scheduler. every is the period in seconds, from 1 s to 366 days. The job's history shows the
     run. If the function raises, the run is recorded as failed, and the exception is passed on; the period has had its turn.
+    After Ctrl-C, sys.exit(0) or a cancellation, it is recorded as stopped.
 
     due is the time for which the scheduler makes this call, and next the one after it; both need a time zone. With them each due time
     has one run, however late the call is, and every is the shortest pause of the schedule. With the name of your application, the daemon
@@ -146,6 +150,7 @@ class _HttpTurn:
             if not self._begin(call):
                 return False
             _spawn("job-renewal-" + self._job.name, lambda: self._renew(ended))
+            _exits.add(self, delays_sigterm=False)
             _run_in_epoch(call, self._epoch)
             return True
         except BaseException as error:
@@ -160,6 +165,16 @@ class _HttpTurn:
                     self._end(call, failure)
                 elif self._may_have_turn:
                     self._give_back(failure)
+                _exits.remove(self)
+
+    def begin_leaving(self) -> None:
+        """A run isn't told to stop."""
+
+    def await_exit(self, began: float) -> None:
+        """The function may go on until the process is gone, so this doesn't end the run."""
+        with contextlib.suppress(_RequestError):  # the run is then recorded as lost
+            timeout = max(0.1, began + _STOP_PATIENCE - time.monotonic())
+            self._post("renew", {"every": self._every, "epoch": self._epoch, "exiting": "true"}, timeout=timeout)
 
     def stop_asking(self) -> None:
         """Ends the wait for a decision, once the call is cancelled. Any thread may call it."""
@@ -223,10 +238,18 @@ class _HttpTurn:
             self._warn("pause", "Job %s wasn't renewed for %d s, so another run may have begun beside it. %s", pause, cause)
 
     def _end(self, call: _Call, failure: BaseException | None) -> None:
+        is_stopping = _is_stop(call, failure)
+        if is_stopping and call.loop:  # this thread has only waited for the coroutine, which may still run
+            if not call.wait(_STOP_PATIENCE):
+                self.await_exit(time.monotonic())
+                return
+            failure = call.ended.result()[1]
         returned = time.monotonic()
         self._check_renewed()
         outcome = {"exit_code": "0"}
-        if failure is not None:
+        if _is_stop(call, failure):
+            outcome = {"stopped": "true", "reason": "It was told to stop."}
+        elif failure is not None:
             trace = "".join(traceback.format_exception(type(failure), failure, failure.__traceback__))
             outcome = {"exit_code": "1", "reason": _run_reason(failure), "stderr": trace.encode(errors="replace")[-2048:].decode(errors="ignore")}
         while True:
@@ -234,7 +257,7 @@ class _HttpTurn:
                 self._post("end", {**outcome, "epoch": self._epoch, "waited": _time_since(returned)})
                 return
             except _RequestError as error:
-                if not error.temporary or call.cancelled or time.monotonic() - returned >= _END_PATIENCE:
+                if not error.temporary or call.cancelled or is_stopping or time.monotonic() - returned >= _END_PATIENCE:
                     _logger.error("Job %s has ended, but that couldn't be recorded: %s", self._job.name, error)
                     return
             time.sleep(_JOB_RETRY_PAUSE)
@@ -271,6 +294,13 @@ class _HttpTurn:
         if key not in self._warned and len(self._warned) < _MAX_RUN_WARNINGS:
             self._warned.add(key)
             _logger.warning(message, self._job.name, *arguments)
+
+
+def _is_stop(call: _Call, failure: BaseException | None) -> bool:
+    """Whether the function was ended from outside: by Ctrl-C, a cancellation, or sys.exit() as a signal's handler calls it."""
+    if isinstance(failure, SystemExit):
+        return failure.code in (None, 0, *(128 + number for number in _STOP_SIGNALS))
+    return isinstance(failure, KeyboardInterrupt) or (call.cancelled and isinstance(failure, asyncio.CancelledError))
 
 
 def _time_since(start: float) -> str:

@@ -183,7 +183,7 @@ class Tasks(HttpCase):
             await soon(begun.is_set)
             task.cancel()
             await asyncio.wait([task])
-            self.assertIn("exit_code=1&reason=CancelledError", self.daemon.requests[-1].path)
+            self.assertIn("stopped=true", self.daemon.requests[-1].path)
 
         asyncio.run(main())
 

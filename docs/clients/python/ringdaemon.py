@@ -1038,6 +1038,180 @@ def _ring_path(ring: str) -> str:
     return "/api/v1/rings/" + urllib.parse.quote(ring, safe="")
 
 
+# ---- Leaves a pool, an election or a ring when the process is told to stop.
+
+_STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
+
+
+def _in_main_thread() -> bool:
+    """Only that thread can handle signals."""
+    return threading.current_thread() is threading.main_thread()
+
+
+@contextlib.contextmanager
+def _noting_signals() -> Iterator[Callable[[], bool]]:
+    """Catches the first SIGTERM or Ctrl-C, and gives a function that says whether it has come.
+
+    Ask it several times a second: a signal that another thread gets doesn't wake the main thread, which runs the handler.
+    """
+    handlers: dict[int, Any] = {number: signal.getsignal(number) for number in _STOP_SIGNALS if _in_main_thread()}
+    process, signalled = _Process(), False
+
+    def restore_handlers() -> None:
+        for number, handler in handlers.items():
+            signal.signal(number, signal.SIG_DFL if handler is None else handler)
+
+    def on_signal(number: int, frame: object) -> None:
+        nonlocal signalled
+        signalled = True
+        restore_handlers()  # a second signal acts as usual
+        if not process.is_current():  # a forked child has inherited this handler
+            signal.raise_signal(number)
+
+    try:
+        for number in handlers:
+            signal.signal(number, on_signal)
+        yield lambda: signalled
+    finally:
+        restore_handlers()
+
+
+class _SignalDelay:
+    """Keeps SIGTERM and Ctrl-C from their present handlers until a function has run in a thread. Create it in the main thread."""
+
+    def __init__(self, first: Callable[[], None], numbers: Sequence[int] = _STOP_SIGNALS):
+        self._first = first
+        self._process = _Process()
+        self._passing = False  # whether signals go to the earlier handlers
+        self._arrived: set[int] = set()
+        self._wake: queue.SimpleQueue[int] = queue.SimpleQueue()  # unlike a lock, it is safe in a signal handler
+        self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in numbers}
+        _spawn("ringdaemon-signals", self._run)
+
+    def close(self) -> None:
+        """Later signals aren't delayed."""
+        self._passing = True
+        self._wake.put(0)
+        for number in self._earlier:
+            if _in_main_thread() and signal.getsignal(number) == self._on_signal:
+                self._restore(number)
+
+    def _on_signal(self, number: int, frame: object) -> None:
+        earlier = self._earlier[number]
+        if earlier == signal.SIG_IGN:
+            return
+        # A second Ctrl-C comes from an impatient user. A second SIGTERM doesn't: systemd and a server's master may each send one.
+        impatient = number == signal.SIGINT and number in self._arrived
+        if not (self._passing or impatient or not self._process.is_current()):
+            self._arrived.add(number)
+            self._wake.put(number)
+        elif callable(earlier):
+            earlier(number, frame)
+        else:
+            self._restore(number)
+            signal.raise_signal(number)
+
+    def _restore(self, number: int) -> None:
+        signal.signal(number, self._earlier[number] or signal.SIG_DFL)
+
+    def _run(self) -> None:
+        number = self._wake.get()
+        if not number:
+            return
+        try:
+            self._first()
+        finally:
+            self._passing = True
+            if os.name == "posix":  # this also wakes the main thread; with gevent, that has no ID that pthread_kill knows
+                os.kill(self._process.id, number)
+            else:
+                signal.raise_signal(number)
+
+
+def _delay_fatal_sigterm(first: Callable[[], None], present: _SignalDelay | None) -> _SignalDelay | None:
+    """Delays SIGTERM if it would end the process without running its exit hooks. Returns the delay that is in place then."""
+    handler = signal.getsignal(signal.SIGTERM)
+    # uvicorn's handler stops the server, and then raises the signal again with its default action.
+    if handler != signal.SIG_DFL and not str(getattr(handler, "__module__", "")).startswith("uvicorn."):
+        return present
+    try:
+        delay = _SignalDelay(first, [signal.SIGTERM])
+    except ValueError:  # it isn't the main thread, or one of that thread's greenlets
+        return present
+    if present:
+        present.close()
+    return delay
+
+
+# ---- Exits: when the process ends, its workers and candidates leave, and their tasks get their stop time.
+
+class _Leaver(Protocol):
+    def begin_leaving(self) -> None:
+        """Tells all tasks to stop."""
+
+    def await_exit(self, began: float) -> None:
+        """Waits until it has left, or the stop time since then is over. It starts no thread, which an exit may forbid."""
+
+
+class _Exits:
+    """What runs in this process, and the hooks for the ways in which that can end in order. Any thread may use it."""
+
+    def __init__(self) -> None:
+        self._running: set[_Leaver] = set()
+        self._sigterm: _SignalDelay | None = None
+        self._hooked = False
+        atexit.register(self._leave)
+        _after_forks(self._after_fork)
+
+    def add(self, leaver: _Leaver, delays_sigterm: bool = True) -> None:
+        self._running.add(leaver)
+        if delays_sigterm:
+            self._sigterm = _delay_fatal_sigterm(self._leave, self._sigterm)
+        if not self._hooked:
+            self._hooked = True
+            # The children of multiprocessing and of Celery's pool end with os._exit(), which skips atexit.
+            if _is_multiprocessing_child():
+                sys.modules["multiprocessing.util"].Finalize(None, self._leave_unless_threads_remain, exitpriority=0)
+            if "celery.signals" in sys.modules:
+                sys.modules["celery.signals"].worker_process_shutdown.connect(self._leave)
+
+    def remove(self, leaver: _Leaver) -> None:
+        self._running.discard(leaver)
+
+    def begin_leaving(self) -> list[_Leaver]:
+        """The process is about to end. Returns those that have been told."""
+        leavers = list(self._running)
+        for one in leavers:
+            one.begin_leaving()
+        return leavers
+
+    def _leave(self, **_: object) -> None:
+        began = time.monotonic()
+        for one in self.begin_leaving():
+            one.await_exit(began)
+
+    def _leave_unless_threads_remain(self) -> None:
+        if all(one.daemon or one is threading.current_thread() for one in threading.enumerate()):
+            self._leave()
+
+    def _after_fork(self) -> None:
+        self._running, self._hooked = set(), False
+        if self._sigterm:
+            self._sigterm.close()
+            self._sigterm = None
+
+
+def _main_thread_has_ended() -> bool:
+    return not threading.main_thread().is_alive()
+
+
+def _ended_by_ctrl_c() -> bool:
+    return _main_thread_has_ended() and isinstance(getattr(sys, "last_value", None), KeyboardInterrupt)
+
+
+_exits = _Exits()
+
+
 # ---- What a worker's or a leader's function gets: the permission to work, while a lease lasts.
 
 _ItemType = TypeVar("_ItemType", bound="Item")
@@ -1723,6 +1897,7 @@ _JOB_TIMEOUT = 10  # seconds for a request, of which a daemon waits up to 5 for 
 _JOB_RETRY_PAUSE = 0.5
 _END_PATIENCE = 60  # seconds for which the end of a run is reported again
 _GIVE_BACK_TIMEOUT = 4  # seconds, of which a daemon waits up to 3 for a leader
+_STOP_PATIENCE = 3  # seconds for which an exit waits for a cancelled coroutine, or for the daemon
 _RUN_LEASE = 30  # seconds without a renewal after which a run counts as lost
 _MAX_RUN_WARNINGS = 20
 _MAX_DRAINED_JOBS = 1000
@@ -1749,6 +1924,7 @@ def once(
 
     Call it in every process, from your scheduler. every is the period in seconds, from 1 s to 366 days. The job's history shows the
     run. If the function raises, the run is recorded as failed, and the exception is passed on; the period has had its turn.
+    After Ctrl-C, sys.exit(0) or a cancellation, it is recorded as stopped.
 
     due is the time for which the scheduler makes this call, and next the one after it; both need a time zone. With them each due time
     has one run, however late the call is, and every is the shortest pause of the schedule. With the name of your application, the daemon
@@ -1840,6 +2016,7 @@ class _HttpTurn:
             if not self._begin(call):
                 return False
             _spawn("job-renewal-" + self._job.name, lambda: self._renew(ended))
+            _exits.add(self, delays_sigterm=False)
             _run_in_epoch(call, self._epoch)
             return True
         except BaseException as error:
@@ -1854,6 +2031,16 @@ class _HttpTurn:
                     self._end(call, failure)
                 elif self._may_have_turn:
                     self._give_back(failure)
+                _exits.remove(self)
+
+    def begin_leaving(self) -> None:
+        """A run isn't told to stop."""
+
+    def await_exit(self, began: float) -> None:
+        """The function may go on until the process is gone, so this doesn't end the run."""
+        with contextlib.suppress(_RequestError):  # the run is then recorded as lost
+            timeout = max(0.1, began + _STOP_PATIENCE - time.monotonic())
+            self._post("renew", {"every": self._every, "epoch": self._epoch, "exiting": "true"}, timeout=timeout)
 
     def stop_asking(self) -> None:
         """Ends the wait for a decision, once the call is cancelled. Any thread may call it."""
@@ -1917,10 +2104,18 @@ class _HttpTurn:
             self._warn("pause", "Job %s wasn't renewed for %d s, so another run may have begun beside it. %s", pause, cause)
 
     def _end(self, call: _Call, failure: BaseException | None) -> None:
+        is_stopping = _is_stop(call, failure)
+        if is_stopping and call.loop:  # this thread has only waited for the coroutine, which may still run
+            if not call.wait(_STOP_PATIENCE):
+                self.await_exit(time.monotonic())
+                return
+            failure = call.ended.result()[1]
         returned = time.monotonic()
         self._check_renewed()
         outcome = {"exit_code": "0"}
-        if failure is not None:
+        if _is_stop(call, failure):
+            outcome = {"stopped": "true", "reason": "It was told to stop."}
+        elif failure is not None:
             trace = "".join(traceback.format_exception(type(failure), failure, failure.__traceback__))
             outcome = {"exit_code": "1", "reason": _run_reason(failure), "stderr": trace.encode(errors="replace")[-2048:].decode(errors="ignore")}
         while True:
@@ -1928,7 +2123,7 @@ class _HttpTurn:
                 self._post("end", {**outcome, "epoch": self._epoch, "waited": _time_since(returned)})
                 return
             except _RequestError as error:
-                if not error.temporary or call.cancelled or time.monotonic() - returned >= _END_PATIENCE:
+                if not error.temporary or call.cancelled or is_stopping or time.monotonic() - returned >= _END_PATIENCE:
                     _logger.error("Job %s has ended, but that couldn't be recorded: %s", self._job.name, error)
                     return
             time.sleep(_JOB_RETRY_PAUSE)
@@ -1965,6 +2160,13 @@ class _HttpTurn:
         if key not in self._warned and len(self._warned) < _MAX_RUN_WARNINGS:
             self._warned.add(key)
             _logger.warning(message, self._job.name, *arguments)
+
+
+def _is_stop(call: _Call, failure: BaseException | None) -> bool:
+    """Whether the function was ended from outside: by Ctrl-C, a cancellation, or sys.exit() as a signal's handler calls it."""
+    if isinstance(failure, SystemExit):
+        return failure.code in (None, 0, *(128 + number for number in _STOP_SIGNALS))
+    return isinstance(failure, KeyboardInterrupt) or (call.cancelled and isinstance(failure, asyncio.CancelledError))
 
 
 def _time_since(start: float) -> str:
@@ -3280,179 +3482,6 @@ class _HttpRegistrar:
 
     def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function, serves_until: Callable[[], float]) -> _PoolLink:
         return _HttpPoolLink(self._daemon, "elections", self._ring, id, {**fields, "instance": self._id}, serves_until=serves_until)
-
-
-# ---- Leaves a pool, an election or a ring when the process is told to stop.
-
-_STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
-
-
-def _in_main_thread() -> bool:
-    """Only that thread can handle signals."""
-    return threading.current_thread() is threading.main_thread()
-
-
-@contextlib.contextmanager
-def _noting_signals() -> Iterator[Callable[[], bool]]:
-    """Catches the first SIGTERM or Ctrl-C, and gives a function that says whether it has come.
-
-    Ask it several times a second: a signal that another thread gets doesn't wake the main thread, which runs the handler.
-    """
-    handlers: dict[int, Any] = {number: signal.getsignal(number) for number in _STOP_SIGNALS if _in_main_thread()}
-    process, signalled = _Process(), False
-
-    def restore_handlers() -> None:
-        for number, handler in handlers.items():
-            signal.signal(number, signal.SIG_DFL if handler is None else handler)
-
-    def on_signal(number: int, frame: object) -> None:
-        nonlocal signalled
-        signalled = True
-        restore_handlers()  # a second signal acts as usual
-        if not process.is_current():  # a forked child has inherited this handler
-            signal.raise_signal(number)
-
-    try:
-        for number in handlers:
-            signal.signal(number, on_signal)
-        yield lambda: signalled
-    finally:
-        restore_handlers()
-
-
-class _SignalDelay:
-    """Keeps SIGTERM and Ctrl-C from their present handlers until a function has run in a thread. Create it in the main thread."""
-
-    def __init__(self, first: Callable[[], None], numbers: Sequence[int] = _STOP_SIGNALS):
-        self._first = first
-        self._process = _Process()
-        self._passing = False  # whether signals go to the earlier handlers
-        self._arrived: set[int] = set()
-        self._wake: queue.SimpleQueue[int] = queue.SimpleQueue()  # unlike a lock, it is safe in a signal handler
-        self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in numbers}
-        _spawn("ringdaemon-signals", self._run)
-
-    def close(self) -> None:
-        """Later signals aren't delayed."""
-        self._passing = True
-        self._wake.put(0)
-        for number in self._earlier:
-            if _in_main_thread() and signal.getsignal(number) == self._on_signal:
-                self._restore(number)
-
-    def _on_signal(self, number: int, frame: object) -> None:
-        earlier = self._earlier[number]
-        if earlier == signal.SIG_IGN:
-            return
-        # A second Ctrl-C comes from an impatient user. A second SIGTERM doesn't: systemd and a server's master may each send one.
-        impatient = number == signal.SIGINT and number in self._arrived
-        if not (self._passing or impatient or not self._process.is_current()):
-            self._arrived.add(number)
-            self._wake.put(number)
-        elif callable(earlier):
-            earlier(number, frame)
-        else:
-            self._restore(number)
-            signal.raise_signal(number)
-
-    def _restore(self, number: int) -> None:
-        signal.signal(number, self._earlier[number] or signal.SIG_DFL)
-
-    def _run(self) -> None:
-        number = self._wake.get()
-        if not number:
-            return
-        try:
-            self._first()
-        finally:
-            self._passing = True
-            if os.name == "posix":  # this also wakes the main thread; with gevent, that has no ID that pthread_kill knows
-                os.kill(self._process.id, number)
-            else:
-                signal.raise_signal(number)
-
-
-def _delay_fatal_sigterm(first: Callable[[], None], present: _SignalDelay | None) -> _SignalDelay | None:
-    """Delays SIGTERM if it would end the process without running its exit hooks. Returns the delay that is in place then."""
-    handler = signal.getsignal(signal.SIGTERM)
-    # uvicorn's handler stops the server, and then raises the signal again with its default action.
-    if handler != signal.SIG_DFL and not str(getattr(handler, "__module__", "")).startswith("uvicorn."):
-        return present
-    try:
-        delay = _SignalDelay(first, [signal.SIGTERM])
-    except ValueError:  # it isn't the main thread, or one of that thread's greenlets
-        return present
-    if present:
-        present.close()
-    return delay
-
-
-# ---- Exits: when the process ends, its workers and candidates leave, and their tasks get their stop time.
-
-class _Leaver(Protocol):
-    def begin_leaving(self) -> None:
-        """Tells all tasks to stop."""
-
-    def await_exit(self, began: float) -> None:
-        """Waits until it has left, or the stop time since then is over. It starts no thread, which an exit may forbid."""
-
-
-class _Exits:
-    """What runs in this process, and the hooks for the ways in which that can end in order. Any thread may use it."""
-
-    def __init__(self) -> None:
-        self._running: set[_Leaver] = set()
-        self._sigterm: _SignalDelay | None = None
-        self._hooked = False
-        atexit.register(self._leave)
-        _after_forks(self._after_fork)
-
-    def add(self, leaver: _Leaver) -> None:
-        self._running.add(leaver)
-        self._sigterm = _delay_fatal_sigterm(self._leave, self._sigterm)
-        if not self._hooked:
-            self._hooked = True
-            # The children of multiprocessing and of Celery's pool end with os._exit(), which skips atexit.
-            if _is_multiprocessing_child():
-                sys.modules["multiprocessing.util"].Finalize(None, self._leave_unless_threads_remain, exitpriority=0)
-            if "celery.signals" in sys.modules:
-                sys.modules["celery.signals"].worker_process_shutdown.connect(self._leave)
-
-    def remove(self, leaver: _Leaver) -> None:
-        self._running.discard(leaver)
-
-    def begin_leaving(self) -> list[_Leaver]:
-        """The process is about to end. Returns those that have been told."""
-        leavers = list(self._running)
-        for one in leavers:
-            one.begin_leaving()
-        return leavers
-
-    def _leave(self, **_: object) -> None:
-        began = time.monotonic()
-        for one in self.begin_leaving():
-            one.await_exit(began)
-
-    def _leave_unless_threads_remain(self) -> None:
-        if all(one.daemon or one is threading.current_thread() for one in threading.enumerate()):
-            self._leave()
-
-    def _after_fork(self) -> None:
-        self._running, self._hooked = set(), False
-        if self._sigterm:
-            self._sigterm.close()
-            self._sigterm = None
-
-
-def _main_thread_has_ended() -> bool:
-    return not threading.main_thread().is_alive()
-
-
-def _ended_by_ctrl_c() -> bool:
-    return _main_thread_has_ended() and isinstance(getattr(sys, "last_value", None), KeyboardInterrupt)
-
-
-_exits = _Exits()
 
 
 # ---- Passes a shared registration, or a candidate without a function, on to forked children, such as the workers of a web server.

@@ -11,13 +11,19 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.System.Logger.Level;
+import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks a daemon for a cron job's turn, renews the run, and reports its end. It logs whatever may
@@ -34,6 +40,8 @@ final class JobTurn implements Once.Turn {
   private static final Duration RETRY = Duration.ofMillis(500);
   private static final Duration RENEWAL = Duration.ofSeconds(1);
   private static final Duration GIVE_BACK_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration END_PATIENCE = Duration.ofMinutes(1);
+  private static final Duration MAX_EXIT_DELAY = Duration.ofSeconds(3);
 
   /** A leader gives up a run that isn't renewed for this long. An older one doesn't say so. */
   private static final Duration LOST_AFTER = Duration.ofSeconds(30);
@@ -55,6 +63,8 @@ final class JobTurn implements Once.Turn {
   private final String terms;
   private final String schedule;
   private final Thread renewals;
+  private final Thread exitHook = new Thread(this::onExit, "ring-once-exit");
+  private final CountDownLatch closed = new CountDownLatch(1);
   private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
   /** Whether a request to begin was granted, or may have been without an answer. */
@@ -102,6 +112,7 @@ final class JobTurn implements Once.Turn {
       }
       confirmed.set(timing.now());
       renewals.start();
+      Worker.unlessExiting(() -> Runtime.getRuntime().addShutdownHook(exitHook));
       starts = true;
       return OptionalLong.of(epoch);
     } finally {
@@ -219,6 +230,24 @@ final class JobTurn implements Once.Turn {
     }
   }
 
+  /**
+   * Only says that the process exits, and neither interrupts the task nor ends the run: another
+   * hook may be waiting for the task to finish. A task that ends just now gets time to report that.
+   */
+  private void onExit() {
+    try {
+      post("renew", "&exiting=true", MAX_EXIT_DELAY);
+    } catch (IOException failure) {
+      LOG.log(
+          Level.DEBUG, "can''t report the exit during {0}: {1}", name, Failures.message(failure));
+    }
+    try {
+      var unused = closed.await(MAX_EXIT_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /** Notices a process that was frozen, or a daemon that was away, for too long. */
   private void confirm() {
     Duration pause = since(confirmed.getAndSet(timing.now()));
@@ -266,7 +295,8 @@ final class JobTurn implements Once.Turn {
         post("end", result + "&waited=" + since(began).toMillis() + "ms");
         return;
       } catch (IOException failure) {
-        if (!isTemporary(failure) || since(began).compareTo(timeout) >= 0) {
+        if (!isTemporary(failure)
+            || since(began).compareTo(Collections.max(List.of(timeout, END_PATIENCE))) >= 0) {
           throw failure;
         }
       }
@@ -278,6 +308,9 @@ final class JobTurn implements Once.Turn {
    * stack trace.
    */
   private static String describe(Throwable failure) {
+    if (isInterrupt(failure) || isInterrupt(failure.getCause())) {
+      return "&stopped=true&reason=" + PercentEncoding.encode("It was told to stop.");
+    }
     StringWriter trace = new StringWriter();
     failure.printStackTrace(new PrintWriter(trace));
     String head = trace.toString().substring(0, Math.min(MAX_TRACE, trace.getBuffer().length()));
@@ -287,6 +320,10 @@ final class JobTurn implements Once.Turn {
         + PercentEncoding.encode(Printable.text(failure.getClass().getName(), MAX_REASON, ' '))
         + "&stderr="
         + encoded;
+  }
+
+  private static boolean isInterrupt(@Nullable Throwable failure) {
+    return failure instanceof InterruptedException || failure instanceof ClosedByInterruptException;
   }
 
   private Json.Fields post(String verb, String query) throws IOException {
@@ -317,5 +354,7 @@ final class JobTurn implements Once.Turn {
   public void close() {
     renewals.interrupt();
     daemon.close();
+    closed.countDown();
+    Worker.unlessExiting(() -> Runtime.getRuntime().removeShutdownHook(exitHook));
   }
 }

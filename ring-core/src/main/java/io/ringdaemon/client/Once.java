@@ -156,7 +156,7 @@ public final class Once implements ConnectionOptions<Once> {
 
   /**
    * Runs the task on this thread if it is this process's turn, and returns whether it has. What the
-   * task throws is recorded as a failed run, and thrown on.
+   * task throws is recorded as a failed run, or after an interrupt as a stopped one, and thrown on.
    *
    * @throws IOException no leader has decided, or the daemon has refused. Perhaps nobody runs the
    *     task

@@ -80,7 +80,7 @@ public final class Worker implements AutoCloseable {
     }
   }
 
-  private static void unlessExiting(Runnable changeOfHooks) {
+  static void unlessExiting(Runnable changeOfHooks) {
     try {
       changeOfHooks.run();
     } catch (IllegalStateException exiting) {

@@ -18,7 +18,6 @@ import io.ringdaemon.proto.JobRequest.Verb;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobResult.Decision;
 import io.ringdaemon.proto.JobRun;
-import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
@@ -552,13 +551,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
 
   private JobResult endOrMark(Job job) {
     if (isLost(job)) {
-      return JobRules.end(
-          job,
-          job.getRuns(0).toBuilder()
-              .setState(State.LOST)
-              .setReason("Its host stopped renewing it.")
-              .build(),
-          world.now().toEpochMilli());
+      return JobRules.end(job, JobRules.expired(job.getRuns(0)), world.now().toEpochMilli());
     }
     return needsMark(job) ? JobRules.marked(job, true) : JobRules.result(Decision.WAIT, job, "");
   }

@@ -284,7 +284,7 @@ public final class JobMember {
     if (request.getRun().getUnstarted()) {
       givenBack.put(id(request), request);
     }
-    if (run != null && request.getVerb() == Verb.RENEW) {
+    if (run != null && request.getVerb() == Verb.RENEW && !request.getRun().getExiting()) {
       answer.complete(renew(run));
     } else {
       attempt(request, millis(), wait.toMillis(), answer);

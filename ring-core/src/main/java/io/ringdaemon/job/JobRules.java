@@ -45,6 +45,22 @@ public final class JobRules {
         .build();
   }
 
+  /** The end of a run that is no longer renewed. */
+  static JobRun expired(JobRun run) {
+    return run.toBuilder()
+        .setState(run.getExiting() ? State.STOPPED : State.LOST)
+        .setReason(
+            run.getExiting()
+                ? "Its process exited before the task had ended."
+                : "Its host stopped renewing it.")
+        .build();
+  }
+
+  /** Whether a run has ended without a result from its task, which may therefore still go on. */
+  static boolean isGivenUp(JobRun run) {
+    return run.getState() == State.LOST || (run.getState() == State.STOPPED && run.getExiting());
+  }
+
   public static boolean isName(String name) {
     return NAME.matcher(name).matches();
   }
@@ -319,10 +335,11 @@ public final class JobRules {
     if (!isOf(last, asking)) {
       return result(Decision.REFUSED, job, "A later run began on " + last.getNode() + ".");
     }
-    if (isCronJob(job) && last.getState() == State.LOST) {
+    if (isCronJob(job) && (isGivenUp(last) || (isRunning(job) && asking.getExiting()))) {
+      JobRun.Builder run =
+          last.toBuilder().setState(State.RUNNING).clearEnded().clearReason().clearSilent();
       return granted(
-          job.toBuilder()
-              .setRuns(0, last.toBuilder().setState(State.RUNNING).clearEnded().clearReason()));
+          job.toBuilder().setRuns(0, run.setExiting(last.getExiting() || asking.getExiting())));
     }
     if (!isRunning(job)) {
       return result(Decision.REFUSED, job, "The run has ended.");
@@ -348,9 +365,10 @@ public final class JobRules {
     }
     JobRun run = job.getRuns(index);
     Job.Builder next = job.toBuilder();
-    if (run.getEnded() == 0 || run.getState() == State.LOST) {
+    if (run.getEnded() == 0 || isGivenUp(run)) {
       next.setRuns(
-          index, run.toBuilder().clearReason().mergeFrom(told).clearSilent().setEnded(now));
+          index,
+          run.toBuilder().clearReason().clearExiting().mergeFrom(told).clearSilent().setEnded(now));
       if (index == 0) {
         next.setFailures(
             told.getState() == State.SUCCEEDED

@@ -40,11 +40,11 @@ final class Overlaps {
     JobRun known = before.getRuns(index);
     Job.Builder next = result.getJob().toBuilder();
     JobRun.Builder run = next.getRunsBuilder(index);
-    if (known.getState() == State.LOST) {
+    if (JobRules.isGivenUp(known)) {
       run.setUnrenewed(true);
       if (known.getOverlapped() || hasSuccessor(before, known, request, now)) {
         run.setOverlapped(true);
-        if (run.getState() == State.LOST || run.getReason().isEmpty()) {
+        if (JobRules.isGivenUp(run.build()) || run.getReason().isEmpty()) {
           run.setReason(OVERLAPPED); // older daemons show only the reason
         }
         if (!known.getOverlapped() || mustStore(before, request, now)) {

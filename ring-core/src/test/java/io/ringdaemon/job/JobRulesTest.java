@@ -75,6 +75,22 @@ class JobRulesTest {
     assertThat(ask(daily("b1"))).isEqualTo(Decision.WAIT);
   }
 
+  @ParameterizedTest
+  @CsvSource({"RENEW, RUNNING", "END, SUCCEEDED"})
+  void aRunWhoseProcessExitsIsStoppedUnlessItIsHeardAgain(Verb late, State expected) {
+    ask(daily("a1"));
+    JobRequest.Builder request = daily("a1").setVerb(Verb.RENEW);
+    request.getRunBuilder().setExiting(true);
+    ask(request);
+    assertThat(JobRules.isRunning(job)).isTrue();
+    job = JobRules.end(job, JobRules.expired(job.getRuns(0)), now).getJob();
+    assertThat(job.getRuns(0).getState()).isEqualTo(State.STOPPED);
+    assertThat(ask(daily("b1"))).isEqualTo(Decision.REFUSED);
+    request.setVerb(late).getRunBuilder().clearExiting().setState(expected);
+    ask(request);
+    assertThat(job.getRuns(0)).matches(it -> it.getState() == expected && it.getUnrenewed());
+  }
+
   @Test
   void repeatedRequestsChangeNothing() {
     ask(daily("a1"));

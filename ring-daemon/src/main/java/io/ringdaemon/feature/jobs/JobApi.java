@@ -280,7 +280,10 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
 
   CompletionStage<Response> renew(Request request) {
     JobRequest.Builder renewal = of(request, Verb.RENEW);
-    renewal.getRunBuilder().setEpoch(epoch(request.query()));
+    renewal
+        .getRunBuilder()
+        .setEpoch(epoch(request.query()))
+        .setExiting(flag(request.query(), "exiting"));
     CompletionStage<Response> response = submit(renewal, Duration.ZERO);
     guards.watch(request.query(), "the job " + renewal.getName(), () -> endCrashed(renewal));
     return response;
