@@ -160,8 +160,8 @@ def hand_overs(events: pathlib.Path) -> None:
         stop(cameras.workers)
 
 
-def successions(events: pathlib.Path) -> None:
-    """Signals the leader among three Python candidates, and measures until the next task starts."""
+def successions(events: pathlib.Path, start: Callable[[int], subprocess.Popen[bytes]] | None = None) -> None:
+    """Signals the leader among three candidates, by default in Python, and measures until the next task starts."""
     candidates: dict[int, subprocess.Popen[bytes]] = {}
     ports = itertools.cycle(PORTS)
 
@@ -170,7 +170,7 @@ def successions(events: pathlib.Path) -> None:
 
     def succession(number: signal.Signals) -> float:
         while len(candidates) < 3:
-            process = python(CANDIDATE, next(ports), str(events))
+            process = start(next(ports)) if start else python(CANDIDATE, next(ports), str(events))
             candidates[process.pid] = process
         until("one leads", terms)
         time.sleep(2 + random.random())  # the newcomer joins, and the signal falls anywhere between two renewals

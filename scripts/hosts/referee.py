@@ -1,5 +1,5 @@
 """Tests from outside that work runs once, and what was confirmed stays, or somebody is told. Hosts that "init" has set up run leaders,
-a pool, "once", "job", "lead" and a registered service, in Java, Python and Go. A seed draws faults and procedures of the manual.
+a pool, "once", "job", "lead" and a registered service, in Java, Python, Go and Node.js. A seed draws faults and procedures of the manual.
 docs/dev/referee.md has the rules."""
 
 import argparse
@@ -59,7 +59,7 @@ def main() -> None:
         parser.error(f"no event {', '.join(unknown)}; there are: {' '.join(by_name)}")
     if options.weights:
         options.without += LOSING_SETTINGS
-    begin("go", "javac", "su", "tc", *(["etcd", "etcdctl", "openssl"] if options.store == "etcd" else []), own_clocks=own_clocks)
+    begin("go", "node", "javac", "su", "tc", *(["etcd", "etcdctl", "openssl"] if options.store == "etcd" else []), own_clocks=own_clocks)
     say(f"seed {options.seed}")
     done = []
     try:

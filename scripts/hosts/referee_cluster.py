@@ -90,7 +90,7 @@ class Cluster:
         self.damaged: dict[Path, bool] = {}  # the files that the referee has damaged, and whether a warning is still due
         self._outvoted: Collection[RefereeHost] = ()  # the hosts whose later tables the others may have replaced
         self._was_restored = False
-        self.had_older_leader = False  # which has dropped the pause of the pool
+        self.had_older_leader = False  # which has dropped the settings of the pool
         self._losses = ""  # what the warnings have named
         self.rules = Rules()
         self._rules_lock = threading.Lock()
@@ -553,7 +553,7 @@ class Cluster:
 
     def _absent_program(self, host: RefereeHost) -> str:
         """Each program must take part again, or later faults would meet fewer and fewer."""
-        for path, field, per_host in (("/pools/cameras", "workers", 4), ("/elections/billing", "candidates", 3), ("/elections/web", "candidates", 3)):
+        for path, field, per_host in (("/pools/cameras", "workers", 5), ("/elections/billing", "candidates", 4), ("/elections/web", "candidates", 3)):
             members = host.get(path).get(field, [])
             if len(members) != per_host * len(self.hosts):
                 return f"{path} has {len(members)} {field}: {members}"

@@ -28,7 +28,7 @@ LOAD_SECONDS = 600
 LAST_WITHOUT_STRONG_LOCKS = "9f43d5e8"
 LAST_WITHOUT_POOL_SETTINGS = "a55a00f5"
 # These take hosts back to an older release while the pool runs, which loses its settings.
-LOSING_SETTINGS = ["upgrade", "older-leader", "move-jobs", "older-daemon"]
+LOSING_SETTINGS = ["older-leader", "move-jobs", "older-daemon"]
 LONG_ABSENCE = "long-absence"
 CLOCK_EVENTS = {"clock-ahead", "clock-behind", LONG_ABSENCE}
 PURGE_SECONDS = 65  # within which each daemon drops its expired tombstones
@@ -39,7 +39,7 @@ EARLY = {"fill", "slow-return", "full-disk", "full-disks", "damage", "cleanup", 
 def draw_items(chance: random.Random) -> Items:
     """About one for each worker. Data makes a pool large."""
     with_data = chance.random() < 0.5
-    return {f"camera-{it}": f"rtsp://camera/{chance.randrange(2)}" if with_data else "" for it in chance.sample(range(16), 12)}
+    return {f"camera-{it}": f"rtsp://camera/{chance.randrange(2)}" if with_data else "" for it in chance.sample(range(20), 15)}
 
 
 def release(commit: str = "") -> str:
@@ -391,6 +391,9 @@ class Events:
             for host in self._rollout():
                 host.launcher = launcher  # the latest release knows all options
                 host.restart_daemon()
+        if self._cluster.setup.has_weights:  # going back loses the settings
+            self._cluster.had_older_leader = True
+            self._cluster.set_list(self._victim(), self._cluster.items)
 
     def switch_log(self) -> None:
         """Turns table_log off and on again. Every second daemon is killed, so that its next life finds the logs."""
@@ -434,7 +437,7 @@ class Events:
 
     def reweigh(self) -> None:
         """With two items for each worker, so that the weights decide. A fault meets the moves."""
-        items = {f"camera-{it}": "" for it in range(24)} | self._cluster.items
+        items = {f"camera-{it}": "" for it in range(30)} | self._cluster.items
         for _ in range(2):
             self._cluster.set_list(self._victim(), items)
         self._during(self._chance.choice(self._faults))

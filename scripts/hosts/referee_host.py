@@ -25,6 +25,7 @@ PROGRAMS = {
     "java": ["java", "-Xmx32m", "-XX:-UsePerfData", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", CLASS_PATH, "App"],
     "python": ["env", f"PYTHONPATH={ROOT}/clients/python", "python3", "-B", str(SOURCES / "app.py")],
     "go": [TASK],
+    "node": ["node", str(SOURCES / "app.mjs")],
     "work": [PROGRAM, "work", "cameras", "--", "sh", "-c", 'exec "$0" "$POOL_ITEM" "$POOL_EPOCH"', TASK],
     "service": [PROGRAM, "job", "scheduler", "--", "su", "nobody", "-s", "/bin/sh", "-c", f'exec {TASK} scheduler "$JOB_EPOCH"'],
     "lead": [PROGRAM, "lead", "default", "--", "sh", "-c", 'exec "$0" lead "$LEADER_EPOCH"', TASK],
