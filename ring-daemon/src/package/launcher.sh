@@ -131,9 +131,10 @@ add_daemon_flags() {
   esac
   case ${RING_DAEMON_PROFILE:-default} in
     default) flags="$flags $compiling" ;;
+    quick) flags="$flags -XX:TieredStopAtLevel=1" ;; # for locks, the optimizing compiler pays only after minutes of full load
     small) flags="$flags -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -Xms12m -Xmn2m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30" ;;
     *)
-      say "Invalid RING_DAEMON_PROFILE \"$RING_DAEMON_PROFILE\": use default or small."
+      say "Invalid RING_DAEMON_PROFILE \"$RING_DAEMON_PROFILE\": use default, quick or small."
       exit 2
       ;;
   esac

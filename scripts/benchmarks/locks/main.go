@@ -4,7 +4,7 @@
 //
 // Each argument is a cluster whose servers listen on loopback, from PORT on. Clients spread over the servers, and speak etcd's API to
 // the cluster named etcd, and Consul's to all others. The clusters take turns, so that whatever disturbs the machine disturbs all of
-// them. Rates are compared with those of the first.
+// them. Rates are compared with those of the first. A cluster whose name ends with /default is also measured once it is warm.
 package main
 
 import (
@@ -12,6 +12,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,6 +28,7 @@ const (
 	handOver = 50 // in each round
 	waiting  = 10_000
 	manyKeys = 5_000
+	warm     = 50_000 // pairs of an acquisition and its release, after which Java has optimized their code
 )
 
 // server is an API for locks. Clients name a server by its place in the cluster.
@@ -46,8 +48,10 @@ type cluster struct {
 	api      server
 	sessions []string // of each client
 	keys     int      // that the clients take turns with
+	pairs    int      // so far
 
 	rates, cpu                []float64 // of each round: acquisitions a second, and milliseconds for each
+	compiling                 []float64 // of each round: the share of Java's compilers in that time
 	alone, crowded, handOvers []float64 // milliseconds, of all rounds
 }
 
@@ -131,12 +135,13 @@ func (c *cluster) acquisitions(active int, duration time.Duration) []float64 {
 		}()
 	}
 	done.Wait()
+	c.pairs += len(all)
 	return all
 }
 
 func keyName(number int) string { return fmt.Sprint("bench/", number) }
 
-// Uses each key once, and forgets the rates so far. In etcd a key exists only while it is held.
+// Uses each key once. In etcd a key exists only while it is held.
 func (c *cluster) grow(keys int) {
 	var done sync.WaitGroup
 	for i, id := range c.sessions {
@@ -150,7 +155,7 @@ func (c *cluster) grow(keys int) {
 		}()
 	}
 	done.Wait()
-	c.keys, c.rates, c.cpu = keys, nil, nil
+	c.pairs += keys
 }
 
 // From the release by one client until another, which waits for that at another server, has the lock.
@@ -177,23 +182,35 @@ func handOvers(api server, ids []string) []float64 {
 	return times
 }
 
-// The processor time that all servers have used, in milliseconds.
-func (c *cluster) used() float64 {
+// The processor time of all servers in milliseconds, from those files in their folders of /proc that contain a text.
+func (c *cluster) used(pattern, text string) float64 {
 	ticks := 0
 	for _, pid := range c.pids {
-		stat, err := os.ReadFile("/proc/" + pid + "/stat")
+		files, err := filepath.Glob("/proc/" + pid + "/" + pattern)
 		check(err)
-		fields := strings.Fields(string(stat))
-		ticks += number(fields[13]) + number(fields[14])
+		for _, file := range files {
+			stat, _ := os.ReadFile(file) // a thread may just have ended
+			if name, rest, found := strings.Cut(string(stat), ") "); found && strings.Contains(name, text) {
+				fields := strings.Fields(rest)
+				ticks += number(fields[11]) + number(fields[12])
+			}
+		}
 	}
 	return float64(ticks) * 10
 }
 
+func (c *cluster) usedInAllAndByCompilers() (float64, float64) {
+	return c.used("stat", ""), c.used("task/*/stat", "Compiler")
+}
+
 func (c *cluster) measureRate() []float64 {
-	before, start := c.used(), time.Now()
+	all, compilers := c.usedInAllAndByCompilers()
+	start := time.Now()
 	times := c.acquisitions(clients, duration)
 	c.rates = append(c.rates, float64(len(times))/time.Since(start).Seconds())
-	c.cpu = append(c.cpu, (c.used()-before)/float64(len(times)))
+	allAfter, compilersAfter := c.usedInAllAndByCompilers()
+	c.cpu = append(c.cpu, (allAfter-all)/float64(len(times)))
+	c.compiling = append(c.compiling, (compilersAfter-compilers)/(allAfter-all))
 	return times
 }
 
@@ -258,7 +275,7 @@ func main() {
 	row := func(title string, cell func(*cluster) string) {
 		fmt.Printf("%-46s", title)
 		for _, c := range all {
-			fmt.Printf(" %15s", cell(c))
+			fmt.Printf(" %17s", cell(c))
 		}
 		fmt.Println()
 	}
@@ -272,11 +289,16 @@ func main() {
 			return strconv.Itoa(len(c.acquisitions(clients, 10*time.Second)) / 10)
 		})
 	}
-	rates := func(round func(*cluster)) {
+	rates := func(state string, keys int, round func(*cluster)) {
+		row(fmt.Sprintf("%s, %d keys: rate (pairs before)", state, keys), func(c *cluster) string {
+			c.keys, c.rates, c.cpu, c.compiling = keys, nil, nil, nil
+			return c.name
+		})
 		for i := range rounds {
 			row(fmt.Sprint("  round ", i+1), func(c *cluster) string {
+				before := c.pairs
 				round(c)
-				return fmt.Sprintf("%.0f", c.rates[i])
+				return fmt.Sprintf("%.0f (%d)", c.rates[i], before)
 			})
 		}
 		row("  median", func(c *cluster) string { return fmt.Sprintf("%.0f", percentile(c.rates, 50)) })
@@ -288,16 +310,25 @@ func main() {
 			return fmt.Sprintf("%.2f", percentile(ratios, 50))
 		})
 		row("  processor time of all servers for each, ms", func(c *cluster) string { return fmt.Sprintf("%.2f", percentile(c.cpu, 50)) })
+		row("  of which Java's compilers, %", func(c *cluster) string { return fmt.Sprintf("%.0f", 100*percentile(c.compiling, 50)) })
 	}
-	rates((*cluster).round)
-	fmt.Printf("The same with %d keys instead of %d\n", manyKeys, clients)
+	onlyRate := func(c *cluster) { c.measureRate() }
+	rates("Cold", clients, (*cluster).round)
 	for _, c := range all {
 		c.grow(manyKeys)
 	}
-	rates(func(c *cluster) { c.measureRate() })
-	fmt.Println("Milliseconds: median; p99")
+	rates("Cold", manyKeys, onlyRate)
+	fmt.Println("Cold, in milliseconds: median; p99")
 	row("  an acquisition, 1 client", func(c *cluster) string { return spread(c.alone) })
 	row(fmt.Sprintf("  an acquisition, %d clients", clients), func(c *cluster) string { return spread(c.crowded) })
 	row("  from a release until the next client has it", func(c *cluster) string { return spread(c.handOvers) })
 	row(fmt.Sprintf("%d waiting clients: all answered; memory", waiting), (*cluster).waiters)
+	all = append(all[:1], slices.DeleteFunc(all[1:], func(c *cluster) bool { return !strings.HasSuffix(c.name, "/default") })...)
+	for _, c := range all[1:] {
+		for c.pairs < warm {
+			c.acquisitions(clients, duration)
+		}
+	}
+	rates("Warm", manyKeys, onlyRate)
+	rates("Warm", clients, onlyRate)
 }

@@ -87,6 +87,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
 
   private final SharedTable<LockTable> shared;
   private final Optional<StrongTable<LockTable>> strong;
+  private final Optional<CommitPublisher> publisher;
   private final LockRules rules;
   private final SessionTimers timers = new SessionTimers();
 
@@ -222,6 +223,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
             key,
             TableDisk.none(LockTable.EMPTY),
             new TableOwner());
+    this.publisher = strong.map(it -> new CommitPublisher(context, it::commitReceivers));
     strong.ifPresent(it -> it.keptBy(new StrongKeeper()));
     this.ticks = PeriodicTask.start(world, TICK, 0, this::tick);
     var unused = store.firstContact().thenRun(this::onFirstContact);
@@ -257,6 +259,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   public void stop() {
     ticks.stop();
     strong.ifPresent(it -> it.keptBy(null));
+    publisher.ifPresent(CommitPublisher::stop);
     shared.stop();
   }
 
@@ -337,7 +340,9 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
         .apply(rule)
         .thenCompose(
             result ->
-                merge(result.effect().map(changes).orElse(LockTable.EMPTY))
+                publisher
+                    .orElseThrow()
+                    .publish(result.effect().map(changes).orElse(LockTable.EMPTY))
                     .thenApply(merged -> result));
   }
 

@@ -17,6 +17,7 @@ import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.TableMessage;
+import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
@@ -66,6 +67,10 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
   private static final long IS_STRONG = 2;
   private static final long HAS_LOG = 4;
   private static final long IS_LARGE = 8;
+  private static final long TAKES_COMMITS = 16;
+
+  /** The followers among five voters. In a larger cluster, gossip spares the leader. */
+  private static final int MAX_COMMIT_RECEIVERS = 4;
 
   /** Which table the leader may change. */
   public enum Mode {
@@ -97,6 +102,7 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
   private volatile LockMode mode;
   private volatile Capacity capacity;
   private boolean leadersHaveLogs; // this node and all others that can lead, at the last survey
+  private List<NodeLife> commitReceivers = List.of();
   private long lastNumber; // never used twice, even if a term is resumed with the same epoch
 
   /**
@@ -167,6 +173,11 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
   /** What the leader allows. Other nodes learn it from its instance. Any thread. */
   public Capacity capacity() {
     return capacity;
+  }
+
+  /** The nodes to which a leader sends committed changes at once. Older ones would drop them. */
+  public List<NodeLife> commitReceivers() {
+    return commitReceivers;
   }
 
   public Mode mode() {
@@ -353,6 +364,17 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
             .filter(it -> !it.origin().node().name().equals(self.name()))
             .toList();
     leadersHaveLogs = hasLog() && others.stream().allMatch(it -> says(it, HAS_LOG));
+    commitReceivers =
+        ring.ring().instances().stream()
+            .filter(it -> says(it.desc(), TAKES_COMMITS) && !it.host().equals(self.name()))
+            .filter(
+                it ->
+                    !it.health().down()
+                        && !it.health().restarting()
+                        && !it.health().reason().equals(Optional.of(Health.Reason.SUSPECTED)))
+            .map(it -> it.desc().origin().node())
+            .limit(MAX_COMMIT_RECEIVERS)
+            .toList();
     boolean canLead = ring.election().isPresent() && ring.lifecycler().isPresent();
     Stream<String> missing =
         others.stream().filter(it -> !says(it, HAS_OPTION)).map(it -> it.origin().node().name());
@@ -403,7 +425,8 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
         (mode.option() ? HAS_OPTION : 0)
             | (mode.knownStrong() ? IS_STRONG : 0)
             | (hasLog() ? HAS_LOG : 0)
-            | (capacity == Capacity.LARGE ? IS_LARGE : 0);
+            | (capacity == Capacity.LARGE ? IS_LARGE : 0)
+            | (keeper != null && mode.knownStrong() ? TAKES_COMMITS : 0);
     ring.lifecycler().ifPresent(it -> it.publish(COMPONENT, bits));
   }
 

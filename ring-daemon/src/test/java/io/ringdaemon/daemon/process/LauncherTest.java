@@ -106,7 +106,12 @@ class LauncherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'', 0, Tier4", "small, 0, TieredStopAtLevel=1", "tiny, 2, use default or small"})
+  @CsvSource({
+    "'', 0, Tier4",
+    "small, 0, TieredStopAtLevel=1",
+    "quick, 0, TieredStopAtLevel=1",
+    "tiny, 2, quick or small"
+  })
   void aProfileChoosesTheCompiler(String profile, int code, String printed) {
     BoundedRun.Ended outcome =
         run(
