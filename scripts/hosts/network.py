@@ -146,7 +146,7 @@ class Host:
     def slow_link(self, round_trip_ms: float, mbit: float = 100, loss: float = 0) -> None:
         """Puts such a link between this host and the switch, until repair(). Needs /dev/net/tun."""
         shell(f"ip link add far-{self.name} up type bridge")
-        program = [sys.executable, str(ROOT / "scripts/hosts/programs/link.py"), "switch", f"far-{self.name}"]
+        program = [sys.executable, str(ROOT / "scripts/hosts/link.py"), "switch", f"far-{self.name}"]
         # Its priority keeps other work on the machine from passing for distance.
         self._link = subprocess.Popen(["nice", "-n", "-15", *program, *map(str, (round_trip_ms, mbit, loss))], stdout=subprocess.PIPE)
         if not (self._link.stdout and self._link.stdout.readline()):

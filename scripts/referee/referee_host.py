@@ -15,7 +15,7 @@ from typing import Any
 from network import FOLDER, PROGRAM, ROOT, Host
 from referee_errors import OLDER_RELEASE, THIS_BUILD
 
-SOURCES = ROOT / "scripts/hosts/programs"
+SOURCES = ROOT / "scripts/referee/programs"
 BUILT = FOLDER / "programs"
 TASK = str(BUILT / "task")
 CLASS_PATH = ":".join(map(str, [BUILT, *(jar for name in ("ring-*", "protobuf-*") for jar in (ROOT / "ring-daemon/target/lib").glob(name))]))

@@ -25,7 +25,7 @@ FIRST_EVENT = "freeze-work"  # so that even the shortest run depends on a watchd
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(prog="scripts/hosts/run referee", description=__doc__, allow_abbrev=False)
+    parser = argparse.ArgumentParser(prog="scripts/referee/run", description=__doc__, allow_abbrev=False)
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 31), help="default: any")
     parser.add_argument("--minutes", type=float, default=30, help="after which no further event begins (30)")
     parser.add_argument("--events", nargs="+", metavar="EVENT", help="only these, in this order")
