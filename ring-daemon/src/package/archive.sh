@@ -25,12 +25,24 @@ find_archive() {
 # first, which saves 20 MB in each.
 mapping="-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
 
+# Whether the command $1 makes a missing archive first. A daemon doesn't wait for that. RING_DAEMON_ARCHIVE=yes or no decides for all.
+waits_for_archive() {
+  case ${RING_DAEMON_ARCHIVE:-}:$1 in
+    no:* | :run | :attach) return 1 ;;
+  esac
+}
+
 # Makes the archives in folder $1, and sets archive. One that can't be made is left out, and isn't tried again.
 # It takes two steps, because an archive that the JVM writes at its exit lacks picocli, which is compiled for Java 5.
 make_archive() {
   made_by=$(readlink -f "$java")
-  sum=$(printf '%s\n' "$made_by" "$1" | cksum)
-  archive=$1/classes-${sum%% *}
+  find_archive "$1" || {
+    number=1
+    while [ -e "$1/classes-$number.made" ]; do
+      number=$((number + 1))
+    done
+    archive=$1/classes-$number
+  }
   made_in=$1 lists=$1/warmup
   set -- -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx128m -cp "$class_path"
   mkdir -p "$lists"

@@ -272,7 +272,10 @@ public final class LeasedCommand implements AutoCloseable {
     } catch (IOException unwritable) {
       Path memory = Path.of("/dev/shm");
       if (!Files.isWritable(memory)) {
-        throw new IOException("no temporary directory can be made: " + unwritable, unwritable);
+        throw new IOException(
+            "no folder can be made in %s or /dev/shm. Make one of them writable, or set RING_DAEMON_JAVA_OPTS=-Djava.io.tmpdir=FOLDER"
+                .formatted(System.getProperty("java.io.tmpdir")),
+            unwritable);
       }
       return Files.createTempDirectory(memory, FOLDER_PREFIX);
     }

@@ -98,6 +98,17 @@ class LauncherTest {
         .contains("etcd.jars=./grpc-api.jar -cp " + jars + " ");
   }
 
+  @ParameterizedTest
+  @CsvSource({"run, '', 1", "attach, '', 1", "version, '', 0", "run, yes, 0", "version, no, 1"})
+  void aDaemonDoesNotWaitForTheArchive(String command, String choice, String code) {
+    assertThat(
+            run(
+                    "waits_for_archive " + command + " && echo 0 || echo 1",
+                    Map.of("RING_DAEMON_ARCHIVE", choice))
+                .output())
+        .isEqualTo(code);
+  }
+
   @Test
   void aCollectorOfTheUserIsTheOnlyOne() {
     run("archive=; start leader >flags", Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseSerialGC"));
