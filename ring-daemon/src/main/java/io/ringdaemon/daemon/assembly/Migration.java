@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.daemon.disk.TemporaryFolder;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.RingStore;
@@ -23,13 +24,10 @@ import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import io.ringdaemon.token.Tokens;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -217,7 +215,7 @@ public final class Migration {
     private final NettyLoop loop = new NettyLoop(Metrics.noop());
     private final World world;
     private final Optional<Gossip> gossip;
-    private final Optional<Path> scratch;
+    private final Optional<TemporaryFolder> scratch;
     private final Optional<DataDir> dataDir;
     private final Stores stores;
     private final Map<String, RingStore> rings = new LinkedHashMap<>();
@@ -231,7 +229,7 @@ public final class Migration {
       this.world = new World(Clock.systemUTC(), loop, new SplittableRandom(System.nanoTime()));
       boolean gossips = config.gossips();
       this.scratch = gossips ? Optional.of(scratch()) : Optional.empty();
-      this.dataDir = scratch.map(folder -> DataDir.open(folder, loop));
+      this.dataDir = scratch.map(folder -> DataDir.open(folder.path(), loop));
       this.gossip =
           dataDir.map(
               dir ->
@@ -252,9 +250,9 @@ public final class Migration {
       gossip.ifPresent(parts -> await(() -> "gossip does not start", () -> parts.store().start()));
     }
 
-    private static Path scratch() {
+    private static TemporaryFolder scratch() {
       try {
-        return Files.createTempDirectory("ring-daemon-migrate");
+        return new TemporaryFolder("ring-daemon-migrate");
       } catch (IOException full) {
         throw new StoreUnreachable("a folder for the time being can't be made: " + full, full);
       }
@@ -319,17 +317,7 @@ public final class Migration {
       stores.stop();
       dataDir.ifPresent(DataDir::close);
       loop.stop();
-      scratch.ifPresent(Side::delete);
-    }
-
-    private static void delete(Path folder) {
-      try (var files = Files.walk(folder)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      } catch (IOException left) {
-        // a temporary folder: the system's to clear
-      }
+      scratch.ifPresent(TemporaryFolder::close);
     }
   }
 

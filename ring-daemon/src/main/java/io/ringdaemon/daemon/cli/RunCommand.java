@@ -7,13 +7,17 @@ import io.ringdaemon.daemon.config.ConfigException;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.Defaults;
+import io.ringdaemon.daemon.config.DevMode;
 import io.ringdaemon.daemon.config.NewAddress;
 import io.ringdaemon.daemon.console.CliCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.daemon.disk.TemporaryFolder;
 import io.ringdaemon.daemon.local.LogFormat;
 import io.ringdaemon.daemon.local.LogLevel;
 import io.ringdaemon.daemon.local.LogSetup;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +44,7 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  ring-daemon run",
+      "  ring-daemon run --dev",
       "  ring-daemon run --config.file=ring.yaml --join=10.0.0.1:7946 --set rings.api.num_tokens=1",
       "",
       "Exit codes: 0 stopped cleanly, 1 couldn't start or failed, 2 wrong usage or configuration,",
@@ -48,6 +53,11 @@ import picocli.CommandLine.Option;
 final class RunCommand extends CliCommand {
 
   @Mixin private ConfigOptions config;
+
+  @Option(
+      names = "--dev",
+      description = "For development and tests: run alone, be ready at once, and keep nothing.")
+  private boolean dev;
 
   @Option(
       names = "--bootstrap",
@@ -77,7 +87,18 @@ final class RunCommand extends CliCommand {
   @Override
   public Integer call() {
     Defaults.load(); // two threads that initialize Jackson's classes could wait for each other
-    return run(sources(), bootstrap, logFormat);
+    return dev ? runForDevelopment() : run(sources(), bootstrap, logFormat);
+  }
+
+  private int runForDevelopment() {
+    try (var folder = new TemporaryFolder("ring-daemon-dev-")) {
+      return run(DevMode.complete(sources(), System.getenv(), folder.path()), true, logFormat);
+    } catch (IOException failed) {
+      throw new CommandFailure(
+          ExitCode.NO,
+          "--dev can't make its temporary folder: %s. Choose another place with JAVA_OPTS=-Djava.io.tmpdir=FOLDER."
+              .formatted(DataDir.text(failed)));
+    }
   }
 
   /** Runs a daemon until it is told to stop; {@code sources} are read again for a reload. */

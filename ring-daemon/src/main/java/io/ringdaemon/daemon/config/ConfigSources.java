@@ -30,12 +30,17 @@ public record ConfigSources(
 
   /** The same, on a host that may have another address than the configured one. */
   public DaemonConfig resolve(Map<String, String> environment, Optional<NewAddress> moved) {
+    List<Layer> layers = layers(environment);
+    moved.ifPresent(address -> layers.addAll(address.layers(ConfigTree.bind(layers))));
+    DaemonConfig config = ConfigTree.bind(layers);
+    return config.nodeName().isEmpty() ? config.withNodeName(HostName.read()) : config;
+  }
+
+  List<Layer> layers(Map<String, String> environment) {
     var layers = new ArrayList<Layer>();
     file.ifPresent(path -> layers.add(ConfigFile.read(path, expandEnv, environment)));
     sets.forEach(set -> layers.add(SetOption.parse(set)));
     layers.addAll(flags.layers());
-    moved.ifPresent(address -> layers.addAll(address.layers(ConfigTree.bind(layers))));
-    DaemonConfig config = ConfigTree.bind(layers);
-    return config.nodeName().isEmpty() ? config.withNodeName(HostName.read()) : config;
+    return layers;
   }
 }
