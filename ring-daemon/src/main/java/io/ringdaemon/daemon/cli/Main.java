@@ -44,8 +44,12 @@ import picocli.CommandLine.ParameterException;
     customSynopsis = "ring-daemon COMMAND [OPTIONS]",
     commandListHeading = "",
     description = {
-      "Keeps a consistent hash ring by gossip and elects a leader. It tells which process handles a"
-          + " key, gives each item of a list one worker, and runs a job on one host.",
+      "Divides work among your processes, in any language.",
+      "",
+      "  One process leads:         use a client library, see docs/leader.md.",
+      "  One server for each key:   use \"register\".",
+      "  One worker for each item:  use \"work\".",
+      "  One host for each job:     use \"job\".",
       "",
       "One small daemon on each host is all it needs: no etcd, Consul or ZooKeeper."
     },

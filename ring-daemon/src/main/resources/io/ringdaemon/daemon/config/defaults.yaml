@@ -506,7 +506,7 @@ locks:
   # The ring whose leader grants the locks. They are kept where the ring is stored. Empty: the ring that has locks, or else the first.
   ring: ""
 
-  # Whether a change of locks counts only once most voters have it on disk, so that no lock is granted twice. The ring needs
+  # Whether a change of locks counts only once a majority of voters has it on disk, so that no lock is granted twice. The ring needs
   # voters. It takes effect when all daemons that can lead have it, also those that don't serve locks. "init" sets it.
   strong: false
 

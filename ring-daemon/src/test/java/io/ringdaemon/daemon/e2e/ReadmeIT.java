@@ -106,7 +106,7 @@ class ReadmeIT {
     long recordings() {
       return cameras
           .family()
-          .filter(it -> it.info().commandLine().orElse("").endsWith("sleep infinity"))
+          .filter(it -> it.info().commandLine().orElse("").endsWith("sleep 86400"))
           .count();
     }
 
@@ -141,11 +141,18 @@ class ReadmeIT {
     String guide = Files.readString(Programs.ROOT.resolve("docs/getting-started.md"));
     List<String> commands =
         Docs.commands(README).stream()
-            .map(it -> it.text().replaceFirst("\\s+# .*", ""))
-            .dropWhile(it -> !it.startsWith("apt-get "))
+            .map(Docs.Command::text)
+            .dropWhile(it -> !it.startsWith("ring-daemon init "))
             .toList();
 
     assertThat(commands).isNotEmpty().allMatch(it -> guide.contains("# " + it));
+  }
+
+  /** When a line is pasted into zsh, a comment becomes arguments. */
+  @Test
+  void noCommandHasAComment() throws IOException {
+    assertThat(Docs.commands(README)).isNotEmpty().noneMatch(it -> it.text().contains("#"));
+    assertThat(Docs.blocks("../README.md", "sh")).noneMatch(it -> it.contains("#"));
   }
 
   /** Each takes minutes, so a sample has only the README's own cluster. */
@@ -182,11 +189,7 @@ class ReadmeIT {
     Optional<String> obstacle = Hosts.obstacle();
     assumeTrue(obstacle.isEmpty(), obstacle::orElseThrow);
     hosts = new Hosts(1);
-    Program cluster =
-        start(
-            "exec "
-                + Docs.commands(README).get(0).text().replaceFirst("\\s+#.*", "")
-                + startStore(store));
+    Program cluster = start("exec " + Docs.commands(README).get(0).text() + startStore(store));
     logs.until(LIMIT, "the daemons agree", () -> cluster.output().contains("Ctrl-C stops"));
     String leader = last("leader: +(ring-\\d)", cluster.output()).orElseThrow();
     int one = Integer.parseInt(leader.substring("ring-".length())) - 1;
@@ -301,15 +304,21 @@ class ReadmeIT {
     return program.output();
   }
 
-  /** Starts a line in a terminal that is set up for the daemon 0, 1 or 2. */
+  /** Starts a line in a terminal that is set up for the daemon 0, 1 or 2. The shells take turns. */
   private Program type(int daemon, String line) throws IOException {
-    return start(examples.setUp.replace(":7980", ":798" + daemon) + line);
+    return start(
+        started.size() % 2 == 0 ? "bash" : "zsh",
+        examples.setUp.replace(":7980", ":798" + daemon) + line);
   }
 
   private Program start(String script) throws IOException {
+    return start("zsh", script);
+  }
+
+  private Program start(String shellOfUser, String script) throws IOException {
     Path log = folder.resolve("program-" + started.size() + ".log");
     ProcessBuilder shell =
-        new ProcessBuilder(hosts.in(1, List.of("sh", "-ec", script)))
+        new ProcessBuilder(hosts.in(1, List.of(shellOfUser, "-ec", script)))
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());

@@ -436,7 +436,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
                 "Running with 1 instance.",
                 "This node works"
                     + (status.selfLeads() ? " and is the leader" : "")
-                    + ", but it has no others to share keys with yet. Start a second one:",
+                    + ", but it has no others to share keys with yet. Start a second one.",
                 replicas.wanted() == 1
                     ? ""
                     : "Replicated reads and writes need %d instances. To run a single node, set"

@@ -44,7 +44,11 @@ public record Frame(
   private static final int MAX_ENTRIES = 4;
 
   private static final String[][] PAGES = {
-    {"Members", "/memberlist"}, {"Health", "/health"}, {"Config", "/config"}, {"API", "/api"}
+    {"Members", "/memberlist"},
+    {"Health", "/health"},
+    {"Config", "/config"},
+    {"API", "/api"},
+    {"Manual", "/README.md"}
   };
 
   /** A page in the header, with what is wrong there in a word. */
