@@ -69,7 +69,7 @@ import java.util.stream.Stream;
  */
 public final class SimNode {
   static final Key<RingDesc> RING = new Key<>("collectors/default", RingCodec.INSTANCE);
-  private static final Key<LockTable> LOCKS =
+  static final Key<LockTable> LOCKS =
       new Key<>("collectors/default/locks", LockTableCodec.INSTANCE);
   static final Key<LeaderRecord> LEADER =
       new Key<>("collectors/default/leader", LeaderRecordCodec.INSTANCE);

@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.gossip.replica.Message;
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockTable;
@@ -76,6 +77,7 @@ class TranscriptTest {
       case "voters" -> sim.voters = List.of(words).subList(1, words.length);
       case "put" -> put(words[1]);
       case "locks" -> printLocks();
+      case "published" -> sim.running().forEach(node -> printPublished(node, words[1]));
       case "skip" -> sim.runFor(duration(words[1]));
       case "run" -> run(duration(words[1]));
       case "freeze" -> sim.node(words[1]).freeze(duration(words[2]));
@@ -126,6 +128,23 @@ class TranscriptTest {
                   strong.get(name).isStrong() ? "strong" : "advisory",
                   strong.get(name).missing()));
     }
+  }
+
+  private void printPublished(SimNode node, String id) {
+    boolean gossiped =
+        node.store().history().newest().stream()
+            .anyMatch(
+                it ->
+                    !it.sent()
+                        && it.message() instanceof Message.Updates news
+                        && news.updates().stream()
+                            .anyMatch(update -> update.value().content().contains(id)));
+    played.add(
+        "  %s %s it, and gossip %s it there"
+            .formatted(
+                node.name(),
+                node.store().get(SimNode.LOCKS).entry(id).isPresent() ? "has" : "lacks",
+                gossiped ? "has sent" : "hasn't sent"));
   }
 
   private static Duration duration(String text) {
