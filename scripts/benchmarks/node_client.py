@@ -24,7 +24,7 @@ import time, ringdaemon
 with ringdaemon.register("cache", ttl=600) as me:
     me.ready()
     keys = [f"user-{i}" for i in range(200_000)]
-    for look_up in me.client.owner, me.is_mine:
+    for look_up in me.ring.owner, me.is_mine:
         list(map(look_up, keys))
         began = time.perf_counter()
         list(map(look_up, keys))
