@@ -128,7 +128,7 @@ final class PoolPolicy implements Policy {
                 columns.weightAt(i),
                 columns.zoneAt(i),
                 history.suspicion(),
-                grant,
+                grant.map(it -> new Demand.Held(it.worker(), it.epoch(), it.recalled())),
                 now.nextWorkers().getOrDefault(item, ""),
                 failing.contains(item)
                     ? Optional.of(

@@ -1,6 +1,5 @@
 package io.ringdaemon.pool.internal.placement;
 
-import io.ringdaemon.pool.Grant;
 import java.util.Optional;
 
 /**
@@ -17,9 +16,12 @@ public record Demand(
     double weight,
     String zone,
     int suspicion,
-    Optional<Grant> grant,
+    Optional<Held> grant,
     String nextWorker,
     Optional<Failure> failure) {
+  /** The item's worker since {@code epoch}, and whether it was told to release the item. */
+  public record Held(String worker, long epoch, boolean recalled) {}
+
   /** The work has failed {@code streak} times in a row, last on {@code worker}. */
   public record Failure(String worker, int streak, int restarts) {}
 
