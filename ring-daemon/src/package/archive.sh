@@ -36,7 +36,7 @@ waits_for_archive() {
 # It takes two steps, because an archive that the JVM writes at its exit lacks picocli, which is compiled for Java 5.
 make_archive() {
   made_by=$(readlink -f "$java")
-  find_archive "$1" || {
+  find_archive "$1" || [ -n "$archive" ] || { # an outdated archive keeps its name
     number=1
     while [ -e "$1/classes-$number.made" ]; do
       number=$((number + 1))

@@ -110,6 +110,22 @@ class LauncherTest {
   }
 
   @Test
+  void anUpdateOfJavaReplacesItsArchive() {
+    String script =
+        """
+        java=$0/bin/java
+        make_archive "$0"
+        mkdir lib
+        touch -t 200001010000 "$archive.made"
+        touch -t 200101010000 lib/modules
+        make_archive "$0"
+        find_archive "$0" && echo *.made
+        """;
+
+    assertThat(run(script, Map.of()).output()).isEqualTo("classes-1.made");
+  }
+
+  @Test
   void aCollectorOfTheUserIsTheOnlyOne() {
     run("archive=; start leader >flags", Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseSerialGC"));
 
