@@ -57,7 +57,6 @@ final class CommitPublisher {
             .filter(it -> !held.entry(it.id()).equals(Optional.of(it)))
             .toList();
     if (news.isEmpty()) { // as after a read
-
       return CompletableFuture.completedFuture("");
     }
     if (waiting.isEmpty()) { // the other changes of the batch arrive before the loop's next task
