@@ -188,6 +188,9 @@ final class Setbacks {
 
   /** Its pause is over, or it has got a worker. */
   void resume(String item) {
+    if (!histories.containsKey(item)) {
+      return;
+    }
     put(item, of(item).resumed());
   }
 

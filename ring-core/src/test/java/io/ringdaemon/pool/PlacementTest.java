@@ -398,4 +398,18 @@ class PlacementTest {
     assertThat(model.settle()).isLessThan(10_500);
     assertNoMoveGains(model, 0.1001);
   }
+
+  @Test
+  @Tag("slow")
+  void aMassMoveAlsoEndsSoonIfAllWorkersDifferInSize() {
+    ModelPool model =
+        pool(
+            1, Weights.LOG_NORMAL, 10_000, 1, weighted().setZoneColumn("zone").setShareByMax(true));
+    IntStream.range(1, 100).forEach(i -> model.join("w" + i, ModelPool.zone(i), 10_000 + 100 * i));
+
+    assertThat(IntStream.range(0, 200).takeWhile(any -> model.step()).count())
+        .as("versions")
+        .isLessThan(80);
+    assertNoMoveGains(model, 0.1001);
+  }
 }

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -42,7 +41,7 @@ final class Leveller {
 
   /** Suspects of a crash move last, or they would always stay together. */
   private static final Comparator<Move> PREFERENCE =
-      Comparator.comparingInt((Move it) -> -it.group.kind.suspicion)
+      Comparator.comparingInt((Move it) -> -it.group.suspicion)
           .thenComparingDouble(Move::benefit)
           .thenComparingLong(it -> it.item.since);
 
@@ -59,10 +58,52 @@ final class Leveller {
     }
   }
 
-  private record Kind(int zone, int suspicion) {}
+  /**
+   * The items of one worker that differ only in their weights. Never empty. They are sorted only if
+   * one of them can move, because sorting all would take a third of a plan's time.
+   */
+  private static final class Group {
+    private final int zone;
+    private final int suspicion;
+    private final List<Held> unsorted = new ArrayList<>();
+    private final NavigableMap<Double, Queue<Held>> sorted = new TreeMap<>();
+    private double lightest = Double.MAX_VALUE;
+    private double heaviest;
 
-  /** The items of one worker that differ only in their weights. Never empty. */
-  private record Group(Kind kind, NavigableMap<Double, Queue<Held>> byWeight) {}
+    private Group(int zone, int suspicion) {
+      this.zone = zone;
+      this.suspicion = suspicion;
+    }
+
+    private void add(Held item) {
+      unsorted.add(item);
+      lightest = Math.min(lightest, item.demand.weight());
+      heaviest = Math.max(heaviest, item.demand.weight());
+    }
+
+    private NavigableMap<Double, Queue<Held>> byWeight() {
+      for (Held item : unsorted) {
+        sorted.computeIfAbsent(item.demand.weight(), any -> new PriorityQueue<>(1)).add(item);
+      }
+      unsorted.clear();
+      return sorted;
+    }
+
+    /** Removes the first item with this weight. Returns whether any item is left. */
+    private boolean removeFirst(double weight) {
+      Queue<Held> equal = Objects.requireNonNull(byWeight().get(weight));
+      equal.remove();
+      if (equal.isEmpty()) {
+        sorted.remove(weight);
+      }
+      if (sorted.isEmpty()) {
+        return false;
+      }
+      lightest = sorted.firstKey();
+      heaviest = sorted.lastKey();
+      return true;
+    }
+  }
 
   private record Move(Held item, Group group, Bin from, Bin to, double benefit) {}
 
@@ -72,7 +113,7 @@ final class Leveller {
     private final int position;
     private final int zone;
     private final int sort; // equal for workers with the same zone and size
-    private final Map<Kind, Group> groups = new LinkedHashMap<>();
+    private final List<Group> groups = new ArrayList<>();
     private double level; // that of the load; it changes only while the bin isn't in "busiestFirst"
 
     private Bin(Load load, int position, int zone, int sort) {
@@ -81,6 +122,17 @@ final class Leveller {
       this.zone = zone;
       this.sort = sort;
       this.level = load.level();
+    }
+
+    private Group groupFor(int itemZone, int suspicion) {
+      for (Group group : groups) {
+        if (group.zone == itemZone && group.suspicion == suspicion) {
+          return group;
+        }
+      }
+      Group added = new Group(itemZone, suspicion);
+      groups.add(added);
+      return added;
     }
   }
 
@@ -118,7 +170,7 @@ final class Leveller {
   boolean level(double start, double stop, BiConsumer<String, Load> onMove) {
     double idlest = Stream.of(receivers).mapToDouble(it -> it.level).min().orElse(Double.MAX_VALUE);
     if (zones.size() == 1 && busiestFirst.iterator().next().level - idlest <= start) {
-      return true; // the usual case needn't sort the items
+      return true; // the usual case needn't look at the items
     }
     busiestFirst.forEach(bin -> bin.load.movable().forEach(item -> hold(item, bin)));
     Optional<Move> next = bestMove(start).flatMap(any -> bestMove(stop));
@@ -137,22 +189,13 @@ final class Leveller {
     int zone = item.zone().isEmpty() ? NO_ZONE : zones.getOrDefault(item.zone(), NO_ZONE);
     long since =
         item.runsOn(bin.load.worker()) ? item.grant().orElseThrow().epoch() : Long.MAX_VALUE;
-    bin.groups
-        .computeIfAbsent(new Kind(zone, item.suspicion()), kind -> new Group(kind, new TreeMap<>()))
-        .byWeight
-        .computeIfAbsent(item.weight(), any -> new PriorityQueue<>(1))
-        .add(new Held(item, since));
+    bin.groupFor(zone, item.suspicion()).add(new Held(item, since));
   }
 
   private void make(Move move) {
     Demand item = move.item.demand;
-    Queue<Held> equal = Objects.requireNonNull(move.group.byWeight.get(item.weight()));
-    equal.remove();
-    if (equal.isEmpty()) {
-      move.group.byWeight.remove(item.weight());
-    }
-    if (move.group.byWeight.isEmpty()) {
-      move.from.groups.remove(move.group.kind);
+    if (!move.group.removeFirst(item.weight())) {
+      move.from.groups.remove(move.group);
     }
     move.from.load.remove(item);
     move.to.load.add(item);
@@ -168,7 +211,7 @@ final class Leveller {
     List<Bin> idlest = idlestOfEachSort();
     List<Move> moves = new ArrayList<>();
     for (Bin from : busiestFirst) {
-      from.groups.values().forEach(group -> findMoves(group, from, idlest, minGain, moves));
+      from.groups.forEach(group -> findMoves(group, from, idlest, minGain, moves));
       if (!moves.isEmpty()) {
         return Optional.of(Collections.max(moves, PREFERENCE));
       }
@@ -190,23 +233,26 @@ final class Leveller {
 
   /**
    * An item gains {@code gap - slope * weight}. Times the weight, that is a parabola, so the best
-   * item is one of the two next to its peak.
+   * item is one of the two next to its peak. A receiver is skipped if even the best weight would
+   * gain less than a move that is known.
    */
   private void findMoves(
       Group group, Bin from, List<Bin> idlest, double minGain, List<Move> found) {
-    double lightest = group.byWeight.firstKey();
+    double highest = 0; // of the benefits so far
     effort += 1 + idlest.size();
     for (Bin to : idlest) {
       double gap = from.level - to.level + penalty(group, from) - penalty(group, to);
       double slope = 0.5 / from.load.worker().size() + 0.5 / to.load.worker().size();
       double tooHeavy = (gap - minGain) / slope;
-      if (lightest < tooHeavy) {
+      double ideal = Math.min(tooHeavy, gap / slope / 2);
+      double nearest = Math.min(ideal, group.heaviest);
+      if (group.lightest < tooHeavy && nearest * (gap - slope * nearest) >= highest) {
         effort += SEARCH_EFFORT;
-        double ideal = Math.min(tooHeavy, gap / slope / 2);
-        for (var near :
-            Arrays.asList(group.byWeight.lowerEntry(ideal), group.byWeight.ceilingEntry(ideal))) {
+        NavigableMap<Double, Queue<Held>> items = group.byWeight();
+        for (var near : Arrays.asList(items.lowerEntry(ideal), items.ceilingEntry(ideal))) {
           if (near != null && near.getKey() < tooHeavy) {
             double benefit = near.getKey() * (gap - slope * near.getKey());
+            highest = Math.max(highest, benefit);
             found.add(new Move(near.getValue().element(), group, from, to, benefit));
           }
         }
@@ -215,6 +261,6 @@ final class Leveller {
   }
 
   private double penalty(Group group, Bin bin) {
-    return group.kind.zone == bin.zone ? 0 : otherZone;
+    return group.zone == bin.zone ? 0 : otherZone;
   }
 }

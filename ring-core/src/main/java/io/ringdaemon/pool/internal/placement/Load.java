@@ -2,10 +2,13 @@ package io.ringdaemon.pool.internal.placement;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** What one worker will have once a plan is carried out. */
 final class Load {
   private final Taker worker;
+  private final double size;
+  private final boolean waiting;
   private final List<Demand> movable = new ArrayList<>();
   private double weight;
   private int items;
@@ -13,6 +16,8 @@ final class Load {
 
   Load(Taker worker) {
     this.worker = worker;
+    this.size = worker.size();
+    this.waiting = worker.waiting();
   }
 
   Taker worker() {
@@ -33,12 +38,33 @@ final class Load {
 
   /** The weight for each unit of the worker's size. */
   double level() {
-    return weight / worker.size();
+    return weight / size;
   }
 
-  /** See {@link Planner} for the cost. This is its part without zones, for another item. */
-  double costOf(double otherWeight) {
-    return (weight + otherWeight / 2) / worker.size();
+  /**
+   * Where the item costs least, among the workers with room; see {@link Planner} for the cost. The
+   * loop has up to a million rounds in a daemon's first plan, before Java has optimized it. So it
+   * reads fields, which is then much faster than calls.
+   *
+   * @param bonus what it costs less on a waiting worker
+   * @param otherZone what it costs more outside its zone
+   */
+  static Optional<Load> cheapest(Load[] loads, Demand item, double bonus, double otherZone) {
+    double half = item.weight() / 2;
+    String zone = item.zone();
+    Load best = null;
+    double lowest = Double.POSITIVE_INFINITY;
+    for (Load load : loads) {
+      double cost = (load.weight + half) / load.size - (load.waiting ? bonus : 0);
+      if (cost < lowest && load.room() > 0) {
+        cost += zone.isEmpty() || zone.equals(load.worker.zone()) ? 0 : otherZone;
+        if (cost < lowest) {
+          best = load;
+          lowest = cost;
+        }
+      }
+    }
+    return Optional.ofNullable(best);
   }
 
   /** The items that {@link Leveller} may take away. */

@@ -146,30 +146,16 @@ public final class Planner {
 
   private void spread(List<Demand> items) {
     long room = Stream.of(loads).mapToLong(Load::room).sum();
+    Load[] preferred =
+        Stream.of(loads).filter(it -> !it.worker().lastChoice()).toArray(Load[]::new);
     for (Demand item : items.stream().limit(room).sorted(HEAVIEST_FIRST).toList()) {
-      put(item, cheapest(item, false).or(() -> cheapest(item, true)).orElseThrow());
+      put(item, cheapest(preferred, item).or(() -> cheapest(loads, item)).orElseThrow());
     }
   }
 
   /** A worker that has just joined is preferred a little, because it won't be replaced soon. */
-  private Optional<Load> cheapest(Demand item, boolean lastChoice) {
-    double bonus = margin(START);
-    double weight = item.weight();
-    boolean anywhere = item.zone().isEmpty();
-    Load best = null;
-    double lowest = Double.POSITIVE_INFINITY;
-    for (Load load : loads) {
-      Taker worker = load.worker();
-      double cost = load.costOf(weight) - (worker.waiting() ? bonus : 0);
-      if (cost < lowest && load.room() > 0 && worker.lastChoice() == lastChoice) {
-        cost += anywhere || item.zone().equals(worker.zone()) ? 0 : OTHER_ZONE * share;
-        if (cost < lowest) {
-          best = load;
-          lowest = cost;
-        }
-      }
-    }
-    return Optional.ofNullable(best);
+  private Optional<Load> cheapest(Load[] among, Demand item) {
+    return Load.cheapest(among, item, margin(START), OTHER_ZONE * share);
   }
 
   /**
