@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -206,9 +207,13 @@ final class PoolWriter {
         .filter(it -> edits.contains(it) || it.request.hasConfigure() || it.request.hasDropped())
         .forEach(it -> trial.apply(it.request));
     Place place = store.place(room);
-    place
-        .prepare(trial.items())
-        .thenAccept(
+    // Each of the three steps reads the whole list. A timer lets votes and ticks that are due come
+    // first.
+    Executor nextStep =
+        room.isLarge() ? step -> world.loop().after(Duration.ZERO, step) : Runnable::run;
+    CompletableFuture.completedFuture(trial.items())
+        .thenComposeAsync(place::prepare, nextStep)
+        .thenAcceptAsync(
             result -> {
               if (result.getDecision() == Decision.DONE) {
                 write(batch, place);
@@ -218,7 +223,8 @@ final class PoolWriter {
                     batch.stream().filter(it -> !it.answer.isDone()).toList(),
                     store.place(store.room(name)));
               }
-            });
+            },
+            nextStep);
   }
 
   private void write(List<Waiting> batch, Place place) {

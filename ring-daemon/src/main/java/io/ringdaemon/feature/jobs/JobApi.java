@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * The routes of jobs. Only a host that may run the job gets a 2xx status, so {@code curl -f} is
  * enough for a crontab.
  */
-record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
+record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, RequestQueue requests) {
   private static final Duration BEGIN_WAIT = Duration.ofMinutes(1);
   private static final Duration CHANGE_WAIT = Duration.ofSeconds(3);
   private static final Pattern DAYS = Pattern.compile("(\\d{1,3})d");
@@ -53,6 +53,10 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
 
   /** A number of ten digits is a time of this century in seconds, and one of 1970 otherwise. */
   private static final int DIGITS_OF_SECONDS = 10;
+
+  JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
+    this(rings, errors, guards, new RequestQueue(rings.world().loop()));
+  }
 
   private record Granted(
       String job, long epoch, long leaseMillis, @Nullable String stop, @Nullable String warning) {}
@@ -298,7 +302,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
             .setRun(JobRules.crashed(renewal.getRun()))
             .build();
     CompletableFuture<JobResult> result = new CompletableFuture<>();
-    rings.world().loop().execute(() -> rings.submit(end, Duration.ZERO, result));
+    requests.execute(() -> rings.submit(end, Duration.ZERO, result));
     return result.thenApply(it -> it.getDecision() != JobResult.Decision.WAIT);
   }
 
@@ -465,7 +469,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
               return response(request.build(), withClockWarning(request, decided));
             });
     var unused = response.whenComplete((sent, clientGone) -> result.cancel(false));
-    rings.world().loop().execute(() -> rings.submit(request.build(), wait, result));
+    requests.execute(() -> rings.submit(request.build(), wait, result));
     return response;
   }
 
