@@ -105,7 +105,8 @@ final class AttachCommand extends CliCommand {
     if (dataDir.isEmpty()) {
       dataDir = temporary();
     }
-    return RunCommand.run(sources(), false, LogFormat.TEXT);
+    ConfigSources sources = sources();
+    return RunCommand.run(() -> sources, false, LogFormat.TEXT);
   }
 
   /**

@@ -87,12 +87,13 @@ final class RunCommand extends CliCommand {
   @Override
   public Integer call() {
     Defaults.load(); // two threads that initialize Jackson's classes could wait for each other
-    return dev ? runForDevelopment() : run(sources(), bootstrap, logFormat);
+    return dev ? runForDevelopment() : run(this::sources, bootstrap, logFormat);
   }
 
   private int runForDevelopment() {
     try (var folder = new TemporaryFolder("ring-daemon-dev-")) {
-      return run(DevMode.complete(sources(), System.getenv(), folder.path()), true, logFormat);
+      return run(
+          () -> DevMode.complete(sources(), System.getenv(), folder.path()), true, logFormat);
     } catch (IOException failed) {
       throw new CommandFailure(
           ExitCode.NO,
@@ -102,10 +103,11 @@ final class RunCommand extends CliCommand {
   }
 
   /** Runs a daemon until it is told to stop; {@code sources} are read again for a reload. */
-  static int run(ConfigSources sources, boolean bootstrap, LogFormat logFormat) {
-    DaemonConfig written = sources.resolve(System.getenv());
+  static int run(Supplier<ConfigSources> sources, boolean bootstrap, LogFormat logFormat) {
+    ConfigSources atStart = sources.get();
+    DaemonConfig written = atStart.resolve(System.getenv());
     Optional<NewAddress> moved = NewAddress.find(written);
-    Supplier<DaemonConfig> configuration = () -> sources.resolve(System.getenv(), moved);
+    Supplier<DaemonConfig> configuration = () -> sources.get().resolve(System.getenv(), moved);
     DaemonConfig resolved = moved.isEmpty() ? written : configuration.get();
     ConfigCheck.refuseUnstartable(resolved);
     LogSetup.start(resolved.server().logLevel(), logFormat);
@@ -121,7 +123,7 @@ final class RunCommand extends CliCommand {
     stop.watch();
     var reload = new ReloadOnSignal(configuration, resolved);
     reload.watch();
-    sources.file().ifPresent(file -> new ConfigFileWatch(file, configuration).start(reload));
+    atStart.file().ifPresent(file -> new ConfigFileWatch(file, configuration).start(reload));
     Optional<DaemonConfig> next = Optional.of(resolved);
     while (next.isPresent()) {
       Daemon daemon = start(next.get(), bootstrap);
