@@ -7,15 +7,19 @@ import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.StoreProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -41,15 +45,33 @@ class PlacementIT {
 
   @Test
   void itemsFollowTheirWeightsAndZonesAndAPauseOutlastsARestore() throws Exception {
+    int seed = FreePorts.one();
+    checkPlacement(seed, List.of("--join=127.0.0.1:" + seed));
+  }
+
+  @Tag("thorough")
+  @ParameterizedTest
+  @ValueSource(strings = {"etcd", "consul"})
+  void theSameHoldsInAStore(String kind) throws Exception {
+    try (StoreProcess store = StoreProcess.start(kind, folder)) {
+      List<String> options = new ArrayList<>(List.of("--set=memberlist.join_through_store=true"));
+      store.settings().forEach(it -> options.add("--set=rings.default.kvstore." + it));
+      checkPlacement(FreePorts.one(), options);
+    }
+  }
+
+  private static DaemonProcess addInZone(
+      Cluster cluster, String zone, int port, List<String> options) throws IOException {
+    List<String> all = new ArrayList<>(options);
+    all.add("--set=rings.default.instance_zone=" + zone);
+    return cluster.add(zone, port, all);
+  }
+
+  private void checkPlacement(int firstPort, List<String> options) throws Exception {
     try (Cluster cluster = EmbeddedDaemon.cluster(folder);
         Programs programs = new Programs(cluster, folder)) {
-      int seed = FreePorts.one();
-      node = cluster.add("east", seed, List.of("--set=rings.default.instance_zone=east"));
-      DaemonProcess west =
-          cluster.add(
-              "west",
-              FreePorts.one(),
-              List.of("--join=127.0.0.1:" + seed, "--set=rings.default.instance_zone=west"));
+      node = addInZone(cluster, "east", firstPort, options);
+      DaemonProcess west = addInZone(cluster, "west", FreePorts.one(), options);
       cluster.settled(cluster.nodes, SOON);
       Commands.change(node, list("30") + " --weight-column=cost --zone-column=site");
       assertThat(Commands.run(node, "pool cameras --pause")).startsWith("0 ");
