@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,6 +81,7 @@ class FullStoreTest {
     }
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void oldRunsGoBeforeThereIsAWarning(boolean limitIsKnown) {
@@ -96,6 +98,7 @@ class FullStoreTest {
   }
 
   @Test
+  @Tag("slow")
   void newNamesAreRefusedWhileTheExistingJobsCanStillRunAndFail() {
     backend.largestValue = LIMIT;
     int jobs = 0;
