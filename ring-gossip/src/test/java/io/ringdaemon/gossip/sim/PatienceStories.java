@@ -12,6 +12,7 @@ final class PatienceStories {
   static final List<Scenario> ALL =
       List.of(
           new Scenario("patient-voters-stall", 3, PatienceStories::stall),
+          new Scenario("leader-stalls-within-its-patience", 3, PatienceStories::stallsBriefly),
           new Scenario("patience-raised", 3, PatienceStories::raised),
           new Scenario("patience-changed-while-hosts-stall", 3, PatienceStories::changed),
           new Scenario("patience-lowered-in-a-partition", 3, PatienceStories::lowered),
@@ -106,6 +107,17 @@ final class PatienceStories {
     story.stallAll();
     story.leadsNearlyAlwaysDuring(() -> sim.runFor(MEASURED));
     assertThat(story.advising()).isZero();
+  }
+
+  /** Patience counts from the last tick, and a stall can begin up to 250 ms after that. */
+  private static void stallsBriefly(Simulation sim, int count) {
+    var story = new PatienceStories(sim, count, 1);
+    SimNode leader = story.leader();
+    for (int i = 0; i < 20; i++) {
+      leader.freeze(Duration.ofMillis(740));
+      sim.runFor(Duration.ofMillis(sim.chance().nextInt(2_000, 4_000)));
+      assertThat(sim.leading()).containsExactly(leader.name());
+    }
   }
 
   /** An operator follows the advice. */
