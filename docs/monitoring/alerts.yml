@@ -185,7 +185,7 @@ groups:
           severity: warning
         annotations:
           summary: "ring {{ $labels.name }} lacks {{ $value }} of its voters"
-          description: "Without most of them nobody leads. ring-daemon status names them."
+          description: "Without a majority nobody leads. ring-daemon status names them."
           runbook: "docs/runbooks.md#ringvotermissing"
 
       - alert: RingJobOverdue

@@ -130,7 +130,7 @@ class Cluster:
         self.recover()
 
     def runbooks(self) -> None:
-        """Follows docs/voters.md, "Replace a voter", and then docs/voters-reference.md, "Most voters are gone for good"."""
+        """Follows docs/voters.md, "Replace a voter", and then docs/voters-reference.md, "A majority of voters is gone for good"."""
         one, most = self.voters[:1], self.voters[1:]
         spare, other = (it for it in self.hosts if it not in self.voters)
         self.lose(one)

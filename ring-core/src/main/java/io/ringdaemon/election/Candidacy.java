@@ -472,7 +472,7 @@ final class Candidacy {
   List<Directive> onLockLost(ElectionView view) {
     lockRequested = false;
     if (state instanceof State.Leading && view.voted()) {
-      stepDown("most voters no longer confirm it", view, null);
+      stepDown("a majority of voters no longer confirms it", view, null);
     } else if (state instanceof State.Leading) {
       putOnProbation(Eligibility.PROBATION, view);
       stepDown("the store's lock was lost", view, null);

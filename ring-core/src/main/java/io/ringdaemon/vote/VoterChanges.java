@@ -140,7 +140,7 @@ public final class VoterChanges {
         answer.isPresent() ? answer.get().status() != Status.DONE : vote.obstacle().isPresent();
     if (fault.isPresent() || !stuck) {
       attempt.stuckSince = now;
-      return Progress.refused(fault.orElse("most voters answer. Leave --force out"));
+      return Progress.refused(fault.orElse("a majority of voters answers. Leave --force out"));
     }
     if (now - attempt.stuckSince >= FORCE_DELAY.toNanos()) {
       vote.force(change.applyTo(vote.inUse()));

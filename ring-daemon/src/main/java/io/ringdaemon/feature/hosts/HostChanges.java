@@ -251,7 +251,8 @@ public final class HostChanges implements Feature {
         () ->
             vote.forceChange()
                 ? state(vote)
-                : Response.problem(409, "Most voters answer, so the change needs no force."));
+                : Response.problem(
+                    409, "A majority of voters answers, so the change needs no force."));
   }
 
   /** The rings in which this node is a voter. */

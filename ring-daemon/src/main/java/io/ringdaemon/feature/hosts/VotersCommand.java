@@ -73,7 +73,7 @@ public final class VotersCommand extends ClientCommand {
   @Option(
       names = "--force",
       description =
-          "Most voters are gone for good: change the list after 10 s without them. If they still run, there can be two leaders.")
+          "A majority of voters is gone for good: change the list after 10 s without them. If they still run, there can be two leaders.")
   private boolean force;
 
   @Option(

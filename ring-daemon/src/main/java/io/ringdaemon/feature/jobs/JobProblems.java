@@ -203,7 +203,7 @@ final class JobProblems {
           warning(
               "disk full",
               "Jobs couldn't be saved, so the space reserved for them is used up.",
-              "None begins if most voters can't save it.",
+              "None begins unless a majority of voters can save it.",
               "Free space in data_dir, and restart the daemon."));
     }
     ring.member()

@@ -373,7 +373,7 @@ rings:
       # instances, the smaller side of a network partition has no leader.
       min_visible: 0
 
-      # Gossip addresses of three or five nodes, as HOST or HOST:PORT; the same list on all nodes. Most of them must confirm the
+      # Gossip addresses of three or five nodes, as HOST or HOST:PORT; the same list on all nodes. A majority must confirm the
       # leader, so there are never two. Without a port: that of this node. A reload passes an edit of the list to
       # the leader, but doesn't turn voters on or off. See docs/voters.md.
       voters: []

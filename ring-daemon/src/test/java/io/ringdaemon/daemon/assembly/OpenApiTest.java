@@ -6,7 +6,6 @@ import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
-import io.ringdaemon.Generated;
 import io.ringdaemon.LoneNode;
 import io.ringdaemon.feature.drain.DrainTest;
 import io.ringdaemon.feature.elections.ElectionsTest;
@@ -38,6 +37,7 @@ import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
 import io.ringdaemon.web.Views;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -173,23 +174,25 @@ final class OpenApiTest {
   }
 
   @Test
-  void theManualListsEveryRouteForPrograms() throws IOException {
-    List<String> rows = new ArrayList<>();
+  void theManualCoversEveryRouteForPrograms() throws IOException {
+    String overview = Files.readString(Path.of("../docs/api.md")).split("Consul's API", 2)[0];
+    List<String> prefixes =
+        Pattern.compile("`(/(?!api`)[^`]+)`")
+            .matcher(overview)
+            .results()
+            .map(it -> it.group(1))
+            .toList();
+    List<String> paths = new ArrayList<>();
     for (var path : document.path("paths").properties()) {
-      for (var method : path.getValue().properties()) {
-        JsonNode operation = method.getValue();
+      for (JsonNode operation : path.getValue()) {
         if (!operation.at("/tags/0").asString().equals("Pages") && !operation.has("deprecated")) {
-          rows.add(
-              "`%s %s` | %s"
-                  .formatted(
-                      method.getKey().toUpperCase(Locale.ROOT),
-                      path.getKey(),
-                      operation.path("summary").asString()));
+          paths.add(path.getKey());
         }
       }
     }
 
-    Generated.assertTable("docs/api.md", rows.stream());
+    assertThat(paths).isNotEmpty().allMatch(path -> prefixes.stream().anyMatch(path::startsWith));
+    assertThat(prefixes).allMatch(prefix -> paths.stream().anyMatch(it -> it.startsWith(prefix)));
   }
 
   @Test

@@ -72,6 +72,6 @@ class LocksPageTest {
 
     var voted = Leadership.nobody(new Leadership.Rules("lowest_token", "strong"), "a", Views.NOW);
     service.put(Views.ring(locks.ring(), 1, "a:ACTIVE:1"), Optional.of(voted), List.of());
-    assertThat(site.page("/locks").body()).contains("only the side with most voters");
+    assertThat(site.page("/locks").body()).contains("only the side with a majority");
   }
 }
