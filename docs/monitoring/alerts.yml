@@ -185,7 +185,7 @@ groups:
           severity: warning
         annotations:
           summary: "ring {{ $labels.name }} lacks {{ $value }} of its voters"
-          description: "Without a majority nobody leads. ring-daemon status names them."
+          description: "Without a majority nobody leads. ring-daemon status names the missing voters."
           runbook: "docs/runbooks.md#ringvotermissing"
 
       - alert: RingJobOverdue

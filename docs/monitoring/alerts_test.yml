@@ -348,7 +348,7 @@ tests:
           - exp_labels: {severity: warning, job: r, name: jobs}
             exp_annotations:
               summary: "ring jobs lacks 2 of its voters"
-              description: "Without a majority nobody leads. ring-daemon status names them."
+              description: "Without a majority nobody leads. ring-daemon status names the missing voters."
               runbook: "docs/runbooks.md#ringvotermissing"
 
   - name: pool cameras has unassigned items
