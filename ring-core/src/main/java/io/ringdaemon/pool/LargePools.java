@@ -89,13 +89,20 @@ final class LargePools {
     return Placeholders.isPlaceholder(main.latest().pool(name));
   }
 
-  /** Why this leader can't change a pool now. One that lacks a part for long counts as removed. */
-  Optional<String> whyUnavailable(String name) {
+  /**
+   * Why this leader can't change a pool now. One that lacks a part for long counts as removed.
+   *
+   * <p>Taking over the pieces of all lists can last longer than a lease. Workers needn't wait for
+   * that if this node has their list, because a piece is named by its content, and was stored
+   * before the entry that names it.
+   */
+  Optional<String> whyUnavailable(String name, boolean changesList) {
     if (!has(name)) {
       return Optional.empty();
     }
     latest();
-    if (!entries.isWritable() || !pieceTable.isWritable()) {
+    boolean needsPieces = changesList || latest.incomplete().contains(name);
+    if (!entries.isWritable() || (needsPieces && !pieceTable.isWritable())) {
       return Optional.of(
           "The leader hasn't taken over the pool %s yet%s."
               .formatted(
@@ -153,9 +160,12 @@ final class LargePools {
     return pieces.store(further, true);
   }
 
-  boolean hasPieces(Pool pool) {
+  /** Whether {@code pool}, the version after {@code before}, names only pieces that are stored. */
+  boolean hasPieces(Pool pool, Pool before) {
     PoolTable stored = pieceTable.latest();
-    return pieceTable.isWritable() && Pieces.of(pool).noneMatch(id -> stored.pool(id).isRemoved());
+    return (pieceTable.isWritable()
+            || Set.copyOf(Pieces.of(before).toList()).containsAll(Pieces.of(pool).toList()))
+        && Pieces.of(pool).noneMatch(id -> stored.pool(id).isRemoved());
   }
 
   void countAnew() {

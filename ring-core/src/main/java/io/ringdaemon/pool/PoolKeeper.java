@@ -141,7 +141,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
     Pool pool = store.latest().pool(request.getPool());
     long cut = member.majority().map(votes -> votes.leaseCut().toMillis()).orElse(0L);
     return store
-        .whyUnavailable(pool.name())
+        .whyUnavailable(request)
         .or(() -> silentVoter(request, pool))
         .map(why -> Decisions.of(Decision.WAIT, why))
         .or(() -> postponed(request, pool))

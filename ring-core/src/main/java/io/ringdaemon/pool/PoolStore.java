@@ -121,7 +121,7 @@ final class PoolStore {
 
     @Override
     public boolean accepts(Room room, Pool version) {
-      return pools.hasPieces(version);
+      return pools.hasPieces(version, room.before());
     }
 
     @Override
@@ -337,9 +337,15 @@ final class PoolStore {
         .toCompletableFuture();
   }
 
-  /** Why this node leads but can't change a pool now. */
+  /** Why this node leads but can't serve a pool's workers now. */
   Optional<String> whyUnavailable(String name) {
-    return large.flatMap(it -> it.whyUnavailable(name));
+    return large.flatMap(it -> it.whyUnavailable(name, false));
+  }
+
+  /** The same for any request. An edit that waited for the pieces would hold up the workers. */
+  Optional<String> whyUnavailable(PoolRequest request) {
+    boolean changesList = request.hasEdit() || request.hasPiece() || request.hasRemove();
+    return large.flatMap(it -> it.whyUnavailable(request.getPool(), changesList));
   }
 
   /** The pools of which this node's copies lack a part. */

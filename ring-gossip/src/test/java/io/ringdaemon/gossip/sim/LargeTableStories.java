@@ -3,6 +3,7 @@ package io.ringdaemon.gossip.sim;
 import static io.ringdaemon.gossip.sim.VotedCluster.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.gossip.sim.SimPool.SimWorker;
 import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobTable;
@@ -14,6 +15,7 @@ import io.ringdaemon.proto.JobList;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRequest;
+import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +23,7 @@ import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /** Tables that are larger than what a connection takes at once. */
@@ -31,6 +34,7 @@ final class LargeTableStories {
           new Scenario("large-table-disk-lost", 3, LargeTableStories::diskLost),
           new Scenario("large-table-slow-voter", 3, LargeTableStories::slowVoter),
           new Scenario("large-table-thin-links", 3, LargeTableStories::thinLinks),
+          new Scenario("large-table-taken-over-slowly", 3, LargeTableStories::takenOverSlowly),
           new Scenario("large-table-answer-lost", 3, LargeTableStories::answerLost),
           new Scenario("large-table-blank-voter", 3, LargeTableStories::blankVoter));
 
@@ -175,6 +179,44 @@ final class LargeTableStories {
     // A voter without a disk may have promised any epoch, so the leader takes one more.
     assertThat(epochs).hasSizeLessThanOrEqualTo(2);
     assertThat(sim.agreedLeader()).contains(leader.name());
+  }
+
+  /**
+   * The leader dies during an upload that one follower has missed. So the copies of the lists
+   * differ, and the next leader needs longer than a lease to fetch them.
+   */
+  private static void takenOverSlowly(Simulation sim, int count) {
+    VotedCluster cluster = filled(sim, count, 10);
+    sim.mesh().conditions(Conditions.CALM);
+    String leader = sim.agreedLeader().orElseThrow();
+    List<String> followers = cluster.names.stream().filter(it -> !it.equals(leader)).toList();
+    SimWorker worker = cluster.pool.hire("w", followers.get(0));
+    sim.runUntil(MINUTE, "all items run", () -> worker.items().size() == 10);
+    sim.runUntil(MINUTE, "a long list is stored", setLongList(cluster, leader)::isDone);
+    sim.runFor(Duration.ofSeconds(10));
+    sim.mesh().bandwidth(0);
+    followers.forEach(it -> sim.mesh().thinLink(it, 125_000));
+    sim.mesh().cut(leader, followers.get(1));
+    var unused = setLongList(cluster, leader);
+    sim.runUntil(
+        MINUTE,
+        "a part of the next is stored",
+        () -> sim.node(leader).pools().uploadProgress("other").orElse(0.0) > 0.2);
+
+    sim.node(leader).kill();
+    sim.runFor(MINUTE);
+
+    assertThat(worker.items()).hasSize(10);
+    assertThat(cluster.pool.starts()).isEqualTo(10);
+  }
+
+  private static CompletableFuture<PoolResult> setLongList(VotedCluster cluster, String host) {
+    List<String> items = Pool.numbers(ITEMS);
+    PoolEdit.Builder list =
+        PoolEdit.newBuilder()
+            .addAllItems(items)
+            .addAllData(items.stream().map(cluster.pool.data).toList());
+    return cluster.pool.submit(host, PoolRequest.newBuilder().setPool("other").setEdit(list));
   }
 
   private static String follower(Simulation sim, VotedCluster cluster) {

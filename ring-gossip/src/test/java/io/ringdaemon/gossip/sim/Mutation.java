@@ -733,6 +733,12 @@ record Mutation(String name, String source, String text, String replacement, Str
               "false",
               "pool-with-bad-workers"),
           new Mutation(
+              "pools: workers wait until the leader has all lists",
+              CORE + "pool/PoolStore.java",
+              "it.whyUnavailable(name, false)",
+              "it.whyUnavailable(name, true)",
+              "large-table-taken-over-slowly"),
+          new Mutation(
               "pools: items under way aren't counted",
               CORE + "pool/internal/placement/Planner.java",
               "spread(underWay);",
