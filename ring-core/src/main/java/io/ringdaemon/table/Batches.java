@@ -6,6 +6,7 @@ import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.table.SharedTable.Outcome;
 import io.ringdaemon.table.SharedTable.Rule;
 import io.ringdaemon.table.SharedTable.State;
+import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.HashMap;
@@ -49,6 +50,11 @@ final class Batches<V extends EntryMap<?, V>> {
   private static final long LASTING_FAILURE = Duration.ofSeconds(10).toNanos();
   private static final long MAX_PAUSE = Duration.ofSeconds(5).toNanos();
 
+  /** With fewer changes under way, no batch waits for more. */
+  private static final int MIN_CHANGES_TO_GATHER = 6;
+
+  private static final Duration MAX_GATHERING = Duration.ofMillis(4);
+
   /** The table that begins and ends terms, and stores the batches. */
   interface Writer<V> {
     /**
@@ -68,6 +74,7 @@ final class Batches<V extends EntryMap<?, V>> {
     private final Set<String> ids = new TreeSet<>();
     private final Map<Long, Long> transactions = new HashMap<>();
     private V changes;
+    private int count; // of the rules that have made the changes
 
     /** Completes with why it may not be stored; empty if it is. */
     private final CompletableFuture<Optional<String>> refusal = new CompletableFuture<>();
@@ -95,6 +102,7 @@ final class Batches<V extends EntryMap<?, V>> {
     private V table; // includes both batches
     private @Nullable Batch<V> sent;
     private @Nullable Batch<V> open; // collects changes until the other one is stored
+    private @Nullable Gathering gathering;
 
     private Term(V table, long votedEpoch) {
       this.table = table;
@@ -106,6 +114,9 @@ final class Batches<V extends EntryMap<?, V>> {
       return Stream.concat(Stream.ofNullable(open), Stream.ofNullable(sent));
     }
   }
+
+  /** The open batch waits until it has {@code count} changes, or until the timer ends that. */
+  private record Gathering(int count, Loop.Timer timer) {}
 
   /** A series of failures without a stored batch between them. */
   private record Failure(String why, long first, long last) {}
@@ -182,12 +193,43 @@ final class Batches<V extends EntryMap<?, V>> {
     open.changes = open.changes.merge(changes).value();
     open.ids.addAll(changes.content());
     open.transactions.putAll(transactions);
+    open.count++;
+    if (current.gathering != null && open.count >= current.gathering.count) {
+      endGathering(current);
+    }
     return open;
+  }
+
+  /**
+   * Lets the next batch wait briefly, until it has three quarters of the changes that are under way
+   * now. The clients of the batch that has just been stored will soon be back, and each batch costs
+   * every voter a sync. Call it before {@link #onStored}.
+   */
+  void gatherAfter(Batch<V> stored) {
+    Term current = term;
+    if (current != null && current.sent == stored) {
+      int collected = current.open == null ? 0 : current.open.count;
+      int underWay = stored.count + collected;
+      int wanted = underWay * 3 / 4;
+      if (underWay >= MIN_CHANGES_TO_GATHER && collected < wanted) {
+        current.gathering =
+            new Gathering(wanted, world.loop().after(MAX_GATHERING, () -> endGathering(current)));
+      }
+    }
+  }
+
+  private void endGathering(Term current) {
+    Objects.requireNonNull(current.gathering).timer.cancel();
+    current.gathering = null;
+    world.loop().execute(this::sendNext);
   }
 
   private void sendNext() {
     Term current = term;
-    if (current != null && current.sent == null && current.open != null) {
+    if (current != null
+        && current.sent == null
+        && current.open != null
+        && current.gathering == null) {
       Batch<V> batch = current.open;
       current.sent = batch;
       current.open = null;

@@ -373,6 +373,9 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
               }
               store.sentTo(key, batch.changes(), receivers);
               batch.transactions().forEach(executed::add);
+              if (context.voters().isPresent()) {
+                batches.gatherAfter(batch);
+              }
               batches.onStored(batch);
             });
   }

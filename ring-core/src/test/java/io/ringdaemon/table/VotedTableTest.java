@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A {@link LeaderTable} with five voters. */
@@ -102,6 +103,29 @@ class VotedTableTest extends GossipedTables {
     runFor(0.2);
     assertThat(change).isDone();
     assertThat(nodes).allMatch(node -> node.writes == 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 3", "8, 2"})
+  void changesThatFollowEachOtherCloselyShareAWriteOnlyAfterABusyBatch(int clients, int writes) {
+    Writer writer = established();
+    nodes.forEach(node -> node.writes = 0);
+    List<CompletableFuture<Result<Integer>>> busy = new ArrayList<>();
+    for (int i = 0; i < clients; i++) {
+      busy.add(writer.apply(add(1)));
+    }
+    var unused =
+        busy.get(0)
+            .thenRun(
+                () -> {
+                  time.after(Duration.ofMillis(1), () -> busy.add(writer.apply(add(1))));
+                  time.after(Duration.ofMillis(3), () -> busy.add(writer.apply(add(1))));
+                });
+
+    runFor(0.1);
+
+    assertThat(busy).hasSize(clients + 2).allMatch(CompletableFuture::isDone);
+    assertThat(nodes.get(0).writes).isEqualTo(writes);
   }
 
   @Test
