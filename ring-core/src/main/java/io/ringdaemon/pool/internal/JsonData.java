@@ -100,29 +100,30 @@ final class JsonData {
 
   private Object value(int depth) {
     require(depth < MAX_DEPTH);
-    if (takes("{")) {
+    if (takes('{')) {
       Map<String, Object> fields = new HashMap<>();
-      while (!takes("}")) {
-        require((fields.isEmpty() || takes(",")) && takes("\""));
+      while (!takes('}')) {
+        require((fields.isEmpty() || takes(',')) && takes('"'));
         String name = string();
-        require(takes(":") && fields.put(name, value(depth + 1)) == null);
+        require(takes(':') && fields.put(name, value(depth + 1)) == null);
       }
       return fields;
     }
-    if (takes("[")) {
+    if (takes('[')) {
       List<Object> values = new ArrayList<>();
-      while (!takes("]")) {
-        require(values.isEmpty() || takes(","));
+      while (!takes(']')) {
+        require(values.isEmpty() || takes(','));
         values.add(value(depth + 1));
       }
       return values;
     }
-    return takes("\"") ? string() : wordOrNumber();
+    return takes('"') ? string() : wordOrNumber();
   }
 
   private Object wordOrNumber() {
     for (Map.Entry<String, Word> word : WORDS.entrySet()) {
-      if (takes(word.getKey())) {
+      if (text.startsWith(word.getKey(), at)) {
+        at += word.getKey().length();
         return word.getValue();
       }
     }
@@ -173,15 +174,17 @@ final class JsonData {
     return text.charAt(at++);
   }
 
-  private boolean takes(String token) {
+  private boolean takes(char token) {
     skipSpaces();
-    boolean found = text.startsWith(token, at);
-    at += found ? token.length() : 0;
+    boolean found = at < text.length() && text.charAt(at) == token;
+    at += found ? 1 : 0;
     return found;
   }
 
   private void skipSpaces() {
-    while (at < text.length() && " \t\r\n".indexOf(text.charAt(at)) >= 0) {
+    while (at < text.length()
+        && text.charAt(at) <= ' '
+        && " \t\r\n".indexOf(text.charAt(at)) >= 0) {
       at++;
     }
   }
