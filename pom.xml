@@ -72,6 +72,7 @@
     <!-- What tests print is in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.forks>2</test.forks>
+    <daemon.forks>3</daemon.forks> <!-- the tests of ring-daemon wait for a third of their time -->
     <test.heap>768m</test.heap>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit> <!-- short runs end sooner without the second compiler -->
     <simulation.jit>${test.jit}</simulation.jit>
@@ -664,6 +665,7 @@
         <test.errorprone>-Xplugin:ErrorProne -Xep:NullAway:OFF</test.errorprone>
         <simulation.jit>-XX:TieredStopAtLevel=4</simulation.jit>
         <daemon.archive>yes</daemon.archive>
+        <daemon.forks>${test.forks}</daemon.forks>
         <it.groups/>
         <seeds>15</seeds>
         <scenarios.step>1</scenarios.step>

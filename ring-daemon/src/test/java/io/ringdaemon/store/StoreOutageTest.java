@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -93,6 +94,7 @@ class StoreOutageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void nobodyGoesDownInOrAfterAnOutageOfAnyLength(boolean onlyWritesFail) {
     for (int seconds = 1; seconds < 200; seconds += 3) {
       backend.refusesWrites = onlyWritesFail;

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -76,6 +77,7 @@ class WriteRequestTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void damagedRequestsAreRefusedOrCopied(WriteFormat format) {
     SplittableRandom chance = new SplittableRandom(7);
     byte[] good = WriteRequests.of(format, MIXED);

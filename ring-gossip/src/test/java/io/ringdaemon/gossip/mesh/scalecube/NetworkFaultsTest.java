@@ -121,6 +121,7 @@ class NetworkFaultsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 6})
+  @Tag("slow")
   void connectionsThatAFirewallHasForgottenAreReplacedBeforeAnybodyIsSuspected(int size) {
     cluster.gather(size);
     Node sender = cluster.nodes.get("n1");
