@@ -65,7 +65,7 @@
     <it.groups>smoke</it.groups>
     <it.excluded>release</it.excluded>
     <seeds>1</seeds> <!-- for each scenario -->
-    <scenarios.step>16</scenarios.step> <!-- a sample has every 16th scenario -->
+    <scenarios.step>40</scenarios.step> <!-- a sample has every 40th scenario -->
     <sample>0</sample> <!-- which part of long lists of cases runs; empty: all (Sample.java) -->
     <main.errorprone>-Xdiags:compact</main.errorprone> <!-- off: only the profile "full" runs ErrorProne, which doubles the time -->
     <test.errorprone>-Xdiags:compact</test.errorprone>

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -173,6 +174,7 @@ class LifecycleModelTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void theRulesHoldInRandomRunsAndTheInstanceBecomesActive(long seed) {
     time = new VirtualTime(seed);
     chance = new SplittableRandom(seed);

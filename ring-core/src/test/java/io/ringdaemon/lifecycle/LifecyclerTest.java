@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -284,6 +285,7 @@ class LifecyclerTest {
   }
 
   @Test
+  @Tag("slow")
   void damagedTokensAreReportedForADay() {
     disk.damaged = true;
     Life life = active();

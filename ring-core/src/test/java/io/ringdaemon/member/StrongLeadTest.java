@@ -36,6 +36,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leading in a store that has locks: whoever the policy chose must hold it too. */
@@ -398,6 +399,7 @@ class StrongLeadTest {
   }
 
   @Test
+  @Tag("slow")
   void ifTheStoreRefusesTheLockToOneNodeAnotherLeads() {
     Node denied = nodes.get(start());
     refused.add(denied.loop);

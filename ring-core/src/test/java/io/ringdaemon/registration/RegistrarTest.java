@@ -323,6 +323,7 @@ final class RegistrarTest {
   }
 
   @Test
+  @Tag("slow")
   void aHostWith250ProcessesCanStartAllNewOnesBeforeItStopsTheOldOnes() {
     for (int i = 0; i < 250; i++) {
       put(request("old-" + i, "a"));

@@ -265,6 +265,7 @@ class VotedTableTest extends GossipedTables {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 2})
+  @Tag("slow")
   void olderDaemonsSendAndGetAllPartsAtOnce(int old) {
     older.add(old);
     filled();

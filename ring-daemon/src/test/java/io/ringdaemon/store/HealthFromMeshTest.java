@@ -243,6 +243,7 @@ class HealthFromMeshTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void aHostWithoutPeersWritesForItselfSoTheElectionAndTheRingKeepIt(boolean leads) {
     start(1, 5);
     Host apart = leads ? leader() : follower();
@@ -262,6 +263,7 @@ class HealthFromMeshTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
+  @Tag("slow")
   void aHostThatReachesOnlyTheMeshIsNotAwaitedAsTheLeader(long seed) {
     start(seed, 4);
     Host first = leader();

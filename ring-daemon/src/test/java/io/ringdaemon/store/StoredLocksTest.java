@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -43,6 +44,7 @@ class StoredLocksTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void atMostOneSessionHoldsAKeyAlsoDuringPartitions(long seed) {
     VirtualTime time = new VirtualTime(seed);
     SplittableRandom chance = new SplittableRandom(seed);

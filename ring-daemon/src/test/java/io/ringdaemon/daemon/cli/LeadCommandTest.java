@@ -24,6 +24,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -156,6 +157,7 @@ class LeadCommandTest {
 
   /** Without renewals it would be ended after 1.2 s each time, and never get to its end. */
   @Test
+  @Tag("slow")
   void aCommandWhoseLeaseIsRenewedRunsToItsEnd() {
     daemon.answer(ASK, 200, granted(7));
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -255,6 +256,7 @@ class ConfigSourcesTest {
         "- a",
         "? a"
       })
+  @Tag("slow")
   void aSecretFromTheEnvironmentIsTakenAsItIs(String secret) {
     for (String place : List.of("acl_token: ${S}", "acl_token: \"${S}\"", "acl_token: '${S}'")) {
       for (String yaml : List.of("consul:\n    %s # ${OLD}", "consul: {%s}")) {

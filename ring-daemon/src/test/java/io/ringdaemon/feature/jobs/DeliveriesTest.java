@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -130,6 +131,7 @@ class DeliveriesTest implements EventHooks {
   }
 
   @Test
+  @Tag("slow")
   void anEventThatIsAlwaysRefusedHoldsUpNoOtherAndIsGivenUpAfterAnHour() {
     refuses = event -> event.path("job").asString().equals("backup");
     run("backup", 1);

@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLServerSocket;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -162,6 +163,7 @@ class ReceiverTest {
   }
 
   @Test
+  @Tag("slow")
   void allAddressesOfAHostAreTried(@TempDir Path folder) throws Exception {
     String url = server(0).url().toString().replace("127.0.0.1", TwoAddresses.HOST);
 
@@ -182,6 +184,7 @@ class ReceiverTest {
   }
 
   @Test
+  @Tag("slow")
   void aReceiverCanHaveAPrivateCaAndRequireACertificate(@TempDir Path folder) throws Exception {
     TestCertificate both = TestCertificate.make(folder, "receiver");
     String cert = both.cert().toString();

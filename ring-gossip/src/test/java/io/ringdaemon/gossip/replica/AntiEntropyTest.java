@@ -32,6 +32,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -496,6 +497,7 @@ class AntiEntropyTest {
 
   /** Whatever a peer says, a replica holds what it held and answers within its limits. */
   @Test
+  @Tag("slow")
   void wrongDigestsDoNoHarm() {
     SplittableRandom chance = new SplittableRandom(5);
     Replica a = net.add("a");

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** However many instances peers send, a ring stays within its limits and its own go on. */
@@ -43,6 +44,7 @@ class CapacityTest {
           () -> new GoneProcesses(List.of(), 0));
 
   @Test
+  @Tag("slow")
   void aFloodOfNewInstancesDoesNotBlockUpdatesOfKnownOnes() {
     replica.onLocalUpdate(RING, RingDesc.of(List.of(instance("own", 5))), NOW);
     receive(List.of(instance("peers", 5)));

@@ -49,6 +49,7 @@ class LocksTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void atMostOneSessionHoldsAKey(long seed) {
     Simulation sim = Simulation.of(seed);
     List<String> names = sim.startAll(4);

@@ -47,6 +47,7 @@ class ScenarioTest {
 
   /** With this seed, the next leader restarts two seconds after the first has returned. */
   @Test
+  @Tag("slow")
   void allNodesChooseARestartedLeaderWhenTheLeadIsVacant() {
     Scenarios.named("real-mesh-restarts").run(2_145_487_124L, 7);
   }

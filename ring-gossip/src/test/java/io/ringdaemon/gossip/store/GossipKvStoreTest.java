@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,6 +61,7 @@ class GossipKvStoreTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void zoneAwareGossipReachesAllNodesWithLessCrossZoneTraffic(long seed) {
     long[] everywhere = cost(started(seed, false, zoned(10)));
     long[] byZones = cost(started(seed, true, zoned(10)));

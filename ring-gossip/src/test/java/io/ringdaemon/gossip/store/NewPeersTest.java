@@ -31,6 +31,7 @@ class NewPeersTest {
   }
 
   @Test
+  @Tag("slow")
   void inALargeClusterComparisonsAfterAChangeShareFewPeers() {
     GossipNet net = new GossipNet(1, false);
     IntStream.range(0, 60).forEach(i -> net.new Node("n" + i));

@@ -87,6 +87,7 @@ class SwimSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void aShortSplitHealsByItselfAndALongOneByOneContact() {
     SimulatedCluster cluster = new SimulatedCluster(3, SwimSettings.LAN);
     cluster.gather(NODES);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,7 @@ class DistanceTest {
 
   @ParameterizedTest
   @CsvSource({"280, 1.2s", "600, 2.4s"})
+  @Tag("slow")
   void aRoundTripBeyondTheTimeoutIsNamedUntilItShrinks(int roundTrip, String advice) {
     start(roundTrip, 500);
     assertThat(near.mesh.problems().toString())

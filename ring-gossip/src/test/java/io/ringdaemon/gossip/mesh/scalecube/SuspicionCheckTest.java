@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SuspicionCheckTest {
   @ParameterizedTest
   @CsvSource({"4,1,2", "4,1,4", "4,1,8", "5,2,3", "10,1,4", "10,5,4", "10,5,30"})
+  @Tag("slow")
   void nodesThatWereNeverApartDontSuspectEachOther(int size, int cutOff, int seconds) {
     assertThat(falseSuspicions(1, size, cutOff, seconds, older -> false)).isEmpty();
   }

@@ -3,6 +3,7 @@ package io.ringdaemon.gossip.mesh.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -11,6 +12,7 @@ class NamedHostsTest {
   @TempDir Path folder;
 
   @Test
+  @Tag("slow")
   void addressesAndNamesAreMatchedAsOfAServerThatIsDialed() throws Exception {
     TestCertificates authority = new TestCertificates(folder, "ca");
     NamedHosts hosts =
@@ -26,6 +28,7 @@ class NamedHostsTest {
   }
 
   @Test
+  @Tag("slow")
   void theCommonNameCountsWhereThereIsNoDnsName() throws Exception {
     TestCertificates authority = new TestCertificates(folder, "ca");
     assertThat(named(authority.tls("old.test", "ip:10.0.0.5", "")).include("old.test")).isTrue();
