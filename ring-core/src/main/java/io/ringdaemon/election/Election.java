@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * successor is notified directly, and by gossip.
  *
  * <p><b>Threading:</b> confined to the loop; {@link #leadership} and {@link #leads} may be called
- * from anywhere. <b>Time:</b> injected. <b>Bounds:</b> one timer, one record.
+ * from anywhere. <b>Time:</b> injected. <b>Bounds:</b> five timers, one record.
  */
 public final class Election {
   static final Duration TICK = Duration.ofMillis(250);
@@ -49,6 +49,12 @@ public final class Election {
 
   /** Half of the pause that counts as a disruption, see {@link DisruptionDetector#MAX_PAUSE}. */
   private static final Duration IDLE_TICK = TICK.multipliedBy(2);
+
+  /** After a tick that is later than this, the host counts as busy for {@link #BUSY_TIME}. */
+  private static final Duration LATE_TICK = Duration.ofMillis(20);
+
+  private static final Duration BUSY_TIME = Duration.ofMinutes(1);
+  private static final int CONFIRMATIONS_PER_BUSY_TICK = 5;
 
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
   private static final Duration STORAGE_CHECK = Duration.ofSeconds(10);
@@ -120,6 +126,8 @@ public final class Election {
   private long lastStorageCheck;
   private long lastChange;
   private long lastFullTick;
+  private long tickDue;
+  private long busyUntil;
   private boolean lostDiskReported;
   private KvStore.@Nullable Watch recordWatch;
   private Loop.@Nullable Timer nextTick;
@@ -141,6 +149,7 @@ public final class Election {
     this.candidacy = new Candidacy(config, lock != null, patience(), view());
     this.lastStorageCheck = world.nanoTime();
     this.lastChange = lastStorageCheck;
+    this.busyUntil = lastStorageCheck;
     this.publisher =
         new LeadershipPublisher(config.policy(), lock, config.instanceId(), world.now());
     register(context.metrics());
@@ -391,11 +400,40 @@ public final class Election {
       nextTick.cancel();
     }
     idle = slowly;
-    nextTick = world.loop().after(slowly ? IDLE_TICK : TICK, this::tick);
+    Duration pause = slowly ? IDLE_TICK : TICK;
+    tickDue = world.nanoTime() + pause.toNanos();
+    nextTick = world.loop().after(pause, this::tick);
+  }
+
+  /**
+   * A stall counts from the last confirmation, so with ticks alone one of 0.75 s could cost the
+   * lead. On a busy host, where a garbage collection can take that long, a leader by vote therefore
+   * also confirms its lead between the ticks. A host at rest is spared these wake-ups.
+   */
+  private void confirmMoreOftenIfBusy(long now) {
+    if (now - tickDue > LATE_TICK.toNanos()) {
+      busyUntil = now + BUSY_TIME.toNanos();
+    }
+    if (busyUntil - now > 0 && majority().isPresent() && candidacy.leading().isPresent()) {
+      for (int i = 1; i < CONFIRMATIONS_PER_BUSY_TICK; i++) {
+        world
+            .loop()
+            .after(TICK.multipliedBy(i).dividedBy(CONFIRMATIONS_PER_BUSY_TICK), this::confirm);
+      }
+    }
+  }
+
+  private void confirm() {
+    if (!stopped
+        && candidacy.leading().isPresent()
+        && candidacy.canSkipTick(world.nanoTime(), world.now())) {
+      publisher.confirm(confirmation());
+    }
   }
 
   private void tick() {
     long now = world.nanoTime();
+    confirmMoreOftenIfBusy(now);
     boolean quiet = now - lastChange > FULL_RATE_AFTER_CHANGE.toNanos();
     boolean skip =
         quiet

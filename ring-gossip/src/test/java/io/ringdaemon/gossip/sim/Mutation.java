@@ -151,6 +151,12 @@ record Mutation(String name, String source, String text, String replacement, Str
               "VoteTiming.STANDARD.grant()",
               "patient-leader-suspended"),
           new Mutation(
+              "4: a busy leader confirms its lead only at its ticks",
+              CORE + "election/Election.java",
+              "confirmMoreOftenIfBusy(now);",
+              "",
+              "leader-stalls-within-its-patience"),
+          new Mutation(
               "4: patience hides that a host was suspended",
               CORE + "election/DisruptionDetector.java",
               "suspended || pause > maxPause",

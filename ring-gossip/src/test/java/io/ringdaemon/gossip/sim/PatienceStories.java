@@ -109,12 +109,15 @@ final class PatienceStories {
     assertThat(story.advising()).isZero();
   }
 
-  /** Patience counts from the last tick, and a stall can begin up to 250 ms after that. */
+  /**
+   * The first stall can begin 250 ms after a tick. From then on, the leader knows that its host is
+   * busy.
+   */
   private static void stallsBriefly(Simulation sim, int count) {
     var story = new PatienceStories(sim, count, 1);
     SimNode leader = story.leader();
     for (int i = 0; i < 20; i++) {
-      leader.freeze(Duration.ofMillis(740));
+      leader.freeze(Duration.ofMillis(i == 0 ? 740 : 900));
       sim.runFor(Duration.ofMillis(sim.chance().nextInt(2_000, 4_000)));
       assertThat(sim.leading()).containsExactly(leader.name());
     }
