@@ -226,8 +226,9 @@ final class Candidacy {
   }
 
   /**
-   * Whether a tick can be skipped, because it is on time and this node leads or only watches. Must
-   * not be used for more than a second, or soon after a change.
+   * Whether a tick can be skipped, because it is on time and this node leads or only watches. Ticks
+   * must not be skipped for more than a second, or soon after a change. Between two ticks it may be
+   * asked at any time; if true, {@link #lastTick} advances.
    */
   boolean canSkipTick(long nanoTime, Instant wall) {
     return (state instanceof State.Watching || state instanceof State.Leading)
