@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Properties of the placement of items, each for several seeds. {@code -Dseeds=N} tries more. */
 @Tag("slow")
@@ -387,6 +388,21 @@ class PlacementTest {
       }
       model.settle(1);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "zone"})
+  @Tag("slow")
+  void aLongListIsGrantedInSeveralPlansAndEachItemStartsOnce(String zoneColumn) {
+    ModelPool model = pool(1, Weights.LOG_NORMAL, 10_000, 0, weighted().setZoneColumn(zoneColumn));
+    IntStream.range(0, 100).forEach(i -> model.join("w" + i, ModelPool.zone(i), ModelPool.NO_MAX));
+    model.step();
+    assertThat(model.totalStarts()).isEqualTo(2_500);
+
+    model.settle();
+    assertThat(model.pool().grants()).hasSize(10_000);
+    assertThat(model.totalStarts()).isEqualTo(10_000);
+    assertNoMoveGains(model, 0.1001);
   }
 
   @Test

@@ -747,8 +747,8 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "pools: items under way aren't counted",
               CORE + "pool/internal/placement/Planner.java",
-              "spread(underWay);",
-              "",
+              "return spread(underWay);",
+              "return true;",
               "pool-moves-little"),
           new Mutation(
               "pools: the first assignment doesn't wait",

@@ -29,6 +29,9 @@ import java.util.stream.Stream;
  * the counts of equal workers differ by at most one, and no more items move than that needs.
  *
  * <p>Failing items come and go, so they don't count, and no other item moves because of them.
+ *
+ * <p><b>Bounds:</b> a plan holds up the leader's loop. If it names the next workers, it places at
+ * most {@link #MAX_PLACED} items, and leaves the lighter ones to the next plans.
  */
 public final class Planner {
   /** In shares. With unequal weights, levelling starts only for a move that gains this much. */
@@ -39,6 +42,7 @@ public final class Planner {
 
   private static final double OTHER_ZONE = 0.50;
   private static final double ROUNDING = 1e-9;
+  private static final int MAX_PLACED = 2_500;
 
   /**
    * Equal items are shuffled. Otherwise one worker would get every tenth, and those may be alike.
@@ -93,8 +97,8 @@ public final class Planner {
 
   public static Moves plan(Input input) {
     Planner planner = new Planner(input);
-    planner.place(planner.keepRunning());
-    return planner.moves(!input.levels || planner.level());
+    boolean allPlaced = planner.place(planner.keepRunning());
+    return planner.moves(allPlaced && (!input.levels || planner.level()));
   }
 
   private double margin(double shares) {
@@ -121,8 +125,9 @@ public final class Planner {
   /**
    * Items that are being released already count for their next worker; otherwise more items would
    * be recalled for it. If there isn't room for all, failing items must not take that of free ones.
+   * Returns false if some are left to the next plan.
    */
-  private void place(List<Demand> items) {
+  private boolean place(List<Demand> items) {
     List<Demand> free = new ArrayList<>();
     List<Demand> underWay = new ArrayList<>();
     for (Demand item : items.stream().filter(it -> it.failure().isEmpty()).toList()) {
@@ -137,20 +142,25 @@ public final class Planner {
       free.addAll(underWay);
       underWay.clear();
     }
-    spread(free);
+    if (!spread(free)) {
+      return false;
+    }
     items.stream()
         .filter(it -> it.failure().isPresent() && it.grant().isEmpty())
         .forEach(this::tryAgain);
-    spread(underWay);
+    return spread(underWay);
   }
 
-  private void spread(List<Demand> items) {
+  private boolean spread(List<Demand> items) {
     long room = Stream.of(loads).mapToLong(Load::room).sum();
     Load[] preferred =
         Stream.of(loads).filter(it -> !it.worker().lastChoice()).toArray(Load[]::new);
-    for (Demand item : items.stream().limit(room).sorted(HEAVIEST_FIRST).toList()) {
+    List<Demand> sorted = items.stream().limit(room).sorted(HEAVIEST_FIRST).toList();
+    int count = input.namesNextWorkers ? Math.min(MAX_PLACED, sorted.size()) : sorted.size();
+    for (Demand item : sorted.subList(0, count)) {
       put(item, cheapest(preferred, item).or(() -> cheapest(loads, item)).orElseThrow());
     }
+    return count == sorted.size();
   }
 
   /** A worker that has just joined is preferred a little, because it won't be replaced soon. */
