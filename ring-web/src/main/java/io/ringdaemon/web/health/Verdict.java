@@ -344,6 +344,16 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
       if (!candidates && starting()) {
         return; // the first leader follows once an instance is active
       }
+      if (leadership.isClaimedBySelf()) { // "since" is the start of its lead, not of the lapse
+        findings.add(
+            new Finding(
+                Level.ALARM,
+                "no leader",
+                "This daemon is late in confirming its lead.",
+                "Work that only the leader does has stopped.",
+                "If that lasts, check the load of its host, and the ring's events."));
+        return;
+      }
       Duration age = Duration.between(leadership.since(), now);
       boolean electing = age.compareTo(ELECTION) < 0;
       String obstacle =

@@ -153,7 +153,12 @@ public record RingPage(
     }
     String age = "for " + When.of(status.leadership().get().since(), status.now()).age();
     if (status.leaderId().isEmpty()) {
-      return new Tile("Leader", "None", age, ofApplications ? "" : "alarm");
+      boolean isLate = status.leadership().get().isClaimedBySelf();
+      return new Tile(
+          "Leader",
+          "None",
+          isLate ? "This daemon is late in confirming its lead." : age,
+          ofApplications ? "" : "alarm");
     }
     String before =
         status

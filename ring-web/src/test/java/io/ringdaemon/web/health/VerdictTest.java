@@ -136,6 +136,7 @@ final class VerdictTest {
     service.with(Views.ring(HEALTHY), "a");
 
     assertThat(of(service).alarm()).isEqualTo("no leader");
+    assertThat(of(service).first().what()).isEqualTo("This daemon is late in confirming its lead.");
   }
 
   @Test
