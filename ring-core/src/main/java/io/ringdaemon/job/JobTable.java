@@ -9,10 +9,17 @@ import org.jspecify.annotations.Nullable;
 
 /** All jobs, and the tombstones of removed ones. Immutable. */
 public final class JobTable extends EntryMap<JobEntry, JobTable> {
-  public static final JobTable EMPTY = new JobTable(new String[0], SharedList.of(List.of()), null);
+  public static final JobTable EMPTY =
+      new JobTable(new String[0], SharedList.of(List.of()), null, new JobHashes());
 
-  private JobTable(String[] ids, SharedList<JobEntry> entries, @Nullable String version) {
+  private final SharedList<JobEntry> sharedEntries;
+  private final JobHashes hashes; // shared with the versions before and after that have this size
+
+  private JobTable(
+      String[] ids, SharedList<JobEntry> entries, @Nullable String version, JobHashes hashes) {
     super(ids, entries, version);
+    this.sharedEntries = entries;
+    this.hashes = hashes;
   }
 
   static JobTable of(List<Job> jobs) {
@@ -21,7 +28,17 @@ public final class JobTable extends EntryMap<JobEntry, JobTable> {
 
   @Override
   protected JobTable create(String[] ids, SharedList<JobEntry> entries, @Nullable String version) {
-    return new JobTable(ids, entries, version);
+    return new JobTable(
+        ids, entries, version, entries.size() == sharedEntries.size() ? hashes : new JobHashes());
+  }
+
+  @Override
+  public void eachEntry(EntryReader reader) {
+    long[] all = hashes.of(sharedEntries);
+    for (int i = 0; i < all.length; i++) {
+      JobEntry entry = sharedEntries.get(i);
+      reader.entry(entry.id(), entry.timestamp(), all[i]);
+    }
   }
 
   /** Replaces these jobs, whatever their versions. */

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
@@ -521,7 +522,9 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
 
   /** Hash of a table, including its tombstones. */
   private long digest(V table) {
-    return table.entries().stream().mapToLong(entry -> Hashes.mixed(entry.hash())).sum();
+    LongAdder sum = new LongAdder();
+    table.eachEntry((id, timestamp, hash) -> sum.add(Hashes.mixed(hash)));
+    return sum.sum();
   }
 
   private final class VotedTable implements Majority.Table {
