@@ -16,6 +16,7 @@ import io.ringdaemon.ring.RingWatcher;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
+import io.ringdaemon.time.internal.BusyWatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -50,10 +51,6 @@ public final class Election {
   /** Half of the pause that counts as a disruption, see {@link DisruptionDetector#MAX_PAUSE}. */
   private static final Duration IDLE_TICK = TICK.multipliedBy(2);
 
-  /** After a tick that is later than this, the host counts as busy for {@link #BUSY_TIME}. */
-  private static final Duration LATE_TICK = Duration.ofMillis(20);
-
-  private static final Duration BUSY_TIME = Duration.ofMinutes(1);
   private static final int CONFIRMATIONS_PER_BUSY_TICK = 5;
 
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
@@ -104,6 +101,7 @@ public final class Election {
       BiConsumer<String, String> journal) {}
 
   private final World world;
+  private final BusyWatch host;
   private final Config config;
   private final KvStore store;
   private final Key<LeaderRecord> key;
@@ -126,8 +124,7 @@ public final class Election {
   private long lastStorageCheck;
   private long lastChange;
   private long lastFullTick;
-  private long tickDue;
-  private long busyUntil;
+
   private boolean lostDiskReported;
   private KvStore.@Nullable Watch recordWatch;
   private Loop.@Nullable Timer nextTick;
@@ -149,7 +146,7 @@ public final class Election {
     this.candidacy = new Candidacy(config, lock != null, patience(), view());
     this.lastStorageCheck = world.nanoTime();
     this.lastChange = lastStorageCheck;
-    this.busyUntil = lastStorageCheck;
+    this.host = new BusyWatch(world.loop());
     this.publisher =
         new LeadershipPublisher(config.policy(), lock, config.instanceId(), world.now());
     register(context.metrics());
@@ -400,9 +397,7 @@ public final class Election {
       nextTick.cancel();
     }
     idle = slowly;
-    Duration pause = slowly ? IDLE_TICK : TICK;
-    tickDue = world.nanoTime() + pause.toNanos();
-    nextTick = world.loop().after(pause, this::tick);
+    nextTick = host.after(slowly ? IDLE_TICK : TICK, this::tick);
   }
 
   /**
@@ -410,11 +405,8 @@ public final class Election {
    * lead. On a busy host, where a garbage collection can take that long, a leader by vote therefore
    * also confirms its lead between the ticks. A host at rest is spared these wake-ups.
    */
-  private void confirmMoreOftenIfBusy(long now) {
-    if (now - tickDue > LATE_TICK.toNanos()) {
-      busyUntil = now + BUSY_TIME.toNanos();
-    }
-    if (busyUntil - now > 0 && majority().isPresent() && candidacy.leading().isPresent()) {
+  private void confirmMoreOftenIfBusy() {
+    if (host.isBusy() && majority().isPresent() && candidacy.leading().isPresent()) {
       for (int i = 1; i < CONFIRMATIONS_PER_BUSY_TICK; i++) {
         world
             .loop()
@@ -433,7 +425,7 @@ public final class Election {
 
   private void tick() {
     long now = world.nanoTime();
-    confirmMoreOftenIfBusy(now);
+    confirmMoreOftenIfBusy();
     boolean quiet = now - lastChange > FULL_RATE_AFTER_CHANGE.toNanos();
     boolean skip =
         quiet

@@ -1,4 +1,7 @@
-/** The time that a cluster trusts. Not for applications, and not promised to stay. */
+/**
+ * The time that a cluster trusts, and work on a busy loop. Not for applications, and not promised
+ * to stay.
+ */
 @NullMarked
 package io.ringdaemon.time.internal;
 

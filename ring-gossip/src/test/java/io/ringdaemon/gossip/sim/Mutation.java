@@ -153,8 +153,14 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "4: a busy leader confirms its lead only at its ticks",
               CORE + "election/Election.java",
-              "confirmMoreOftenIfBusy(now);",
+              "confirmMoreOftenIfBusy();",
               "",
+              "leader-stalls-within-its-patience"),
+          new Mutation(
+              "4: a busy leader renews its votes as rarely as an idle one",
+              CORE + "vote/Vote.java",
+              "host.isBusy()",
+              "false",
               "leader-stalls-within-its-patience"),
           new Mutation(
               "4: patience hides that a host was suspended",

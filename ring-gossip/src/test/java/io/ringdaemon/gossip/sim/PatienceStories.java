@@ -111,15 +111,22 @@ final class PatienceStories {
 
   /**
    * The first stall can begin 250 ms after a tick. From then on, the leader knows that its host is
-   * busy.
+   * busy. The other voters then stall too, and for longer.
    */
   private static void stallsBriefly(Simulation sim, int count) {
     var story = new PatienceStories(sim, count, 1);
     SimNode leader = story.leader();
+    long epoch = leader.member().election().orElseThrow().leadership().epoch();
     for (int i = 0; i < 20; i++) {
       leader.freeze(Duration.ofMillis(i == 0 ? 740 : 900));
+      if (i > 0) {
+        sim.running().stream()
+            .filter(it -> !it.equals(leader))
+            .forEach(it -> it.freeze(Duration.ofMillis(1_150)));
+      }
       sim.runFor(Duration.ofMillis(sim.chance().nextInt(2_000, 4_000)));
       assertThat(sim.leading()).containsExactly(leader.name());
+      assertThat(leader.member().election().orElseThrow().leadership().epoch()).isEqualTo(epoch);
     }
   }
 
