@@ -15,6 +15,7 @@ import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.VersionNumbers;
 import io.ringdaemon.time.World;
+import io.ringdaemon.time.internal.SlicedWork;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -40,6 +41,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
   private final PoolKind kind;
   private final Policy policy;
   private final World world;
+  private final SlicedWork writes; // all pools can be due at once
   private final RingMember member;
   private final PoolStore store;
   private final VersionNumbers versions = new VersionNumbers(MAX_POOLS);
@@ -59,6 +61,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
     this.kind = kind;
     this.policy = policy;
     this.world = context.world();
+    this.writes = new SlicedWork(world.loop());
     this.member = member;
     this.reportedLeads = new ReportedLeads(MAX_POOLS, member::hasLeft);
     this.store = new PoolStore(kind, context, member.config().key(), courier, disks, new Leading());
@@ -205,7 +208,8 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
     return writers.computeIfAbsent(
         pool.name(),
         name ->
-            new PoolWriter(world, store, versions, policy, new WorkerZones(member::ring), name));
+            new PoolWriter(
+                world, writes, store, versions, policy, new WorkerZones(member::ring), name));
   }
 
   /** Starts the timer. A ring without pools and voters has none, and sends no messages. */

@@ -10,6 +10,7 @@ import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.table.VersionNumbers;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
+import io.ringdaemon.time.internal.SlicedWork;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ final class PoolWriter {
   private record Waiting(PoolRequest request, CompletableFuture<PoolResult> answer) {}
 
   private final World world;
+  private final SlicedWork writes;
   private final PoolStore store;
   private final VersionNumbers versions;
   private final String name;
@@ -77,6 +79,7 @@ final class PoolWriter {
 
   PoolWriter(
       World world,
+      SlicedWork writes,
       PoolStore store,
       VersionNumbers versions,
       Policy policy,
@@ -86,6 +89,7 @@ final class PoolWriter {
     this.policy = policy;
     this.timers = new PoolTimers(policy, store::millisAlone);
     this.world = world;
+    this.writes = writes;
     this.store = store;
     this.versions = versions;
     this.name = name;
@@ -182,9 +186,8 @@ final class PoolWriter {
   private void writeSoon() {
     if (!writing) {
       writing = true;
-      world
-          .loop()
-          .after(Duration.ofMillis(Math.max(0, wroteAt + MIN_INTERVAL - millis())), this::write);
+      Duration pause = Duration.ofMillis(Math.max(0, wroteAt + MIN_INTERVAL - millis()));
+      world.loop().after(pause, () -> writes.run(this::write));
     }
   }
 

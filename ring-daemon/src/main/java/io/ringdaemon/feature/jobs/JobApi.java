@@ -17,6 +17,7 @@ import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.PeerClocks;
+import io.ringdaemon.time.internal.SlicedWork;
 import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.http.HeapBudget;
 import io.ringdaemon.web.http.HttpProblem;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * The routes of jobs. Only a host that may run the job gets a 2xx status, so {@code curl -f} is
  * enough for a crontab.
  */
-record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, RequestQueue requests) {
+record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, SlicedWork requests) {
   private static final Duration BEGIN_WAIT = Duration.ofMinutes(1);
   private static final Duration CHANGE_WAIT = Duration.ofSeconds(3);
   private static final Pattern DAYS = Pattern.compile("(\\d{1,3})d");
@@ -55,7 +56,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, RequestQueue 
   private static final int DIGITS_OF_SECONDS = 10;
 
   JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
-    this(rings, errors, guards, new RequestQueue(rings.world().loop()));
+    this(rings, errors, guards, new SlicedWork(rings.world().loop()));
   }
 
   private record Granted(
@@ -302,7 +303,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, RequestQueue 
             .setRun(JobRules.crashed(renewal.getRun()))
             .build();
     CompletableFuture<JobResult> result = new CompletableFuture<>();
-    requests.execute(() -> rings.submit(end, Duration.ZERO, result));
+    inTurn(() -> rings.submit(end, Duration.ZERO, result));
     return result.thenApply(it -> it.getDecision() != JobResult.Decision.WAIT);
   }
 
@@ -469,8 +470,13 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, RequestQueue 
               return response(request.build(), withClockWarning(request, decided));
             });
     var unused = response.whenComplete((sent, clientGone) -> result.cancel(false));
-    requests.execute(() -> rings.submit(request.build(), wait, result));
+    inTurn(() -> rings.submit(request.build(), wait, result));
     return response;
+  }
+
+  /** Hundreds of cron jobs can be due in the same second. */
+  private void inTurn(Runnable request) {
+    rings.world().loop().execute(() -> requests.run(request));
   }
 
   /**

@@ -33,6 +33,7 @@ import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import io.ringdaemon.time.internal.ClockReading;
 import io.ringdaemon.time.internal.ClockStore;
+import io.ringdaemon.time.internal.SlicedWork;
 import io.ringdaemon.time.internal.TrustedClock;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -78,6 +79,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private static final Duration NEW_PEERS_DELAY = Duration.ofMillis(350);
   private static final int NEW_PEERS_PER_SECOND = 3;
   private static final int MAX_TOMBSTONES = 10_000;
+  private static final int MAX_WAITING_ANSWERS = 200;
   private static final int MAX_AWAITED_EXCHANGES = 64;
 
   /** Watchers that take longer than this get at most a fifth of the loop's time. */
@@ -95,6 +97,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private final RestartAges restarts = new RestartAges();
   private final MeshCourier courier;
   private final Outbox outbox;
+  private final SlicedWork answers;
   private final Routing routing;
   private final GossipMetrics metrics;
   private final GossipDelay delay;
@@ -176,6 +179,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     this.metrics = new GossipMetrics(metrics, replica);
     this.delay = new GossipDelay(metrics, world.nanoTime());
     this.outbox = new Outbox(world, mesh, metrics);
+    this.answers = new SlicedWork(world.loop(), MAX_WAITING_ANSWERS);
     this.courier =
         new MeshCourier(
             world, mesh, liveness, (to, message) -> send(to, encoded(message)), metrics);
@@ -502,7 +506,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   }
 
   private void awaitDrained(CompletableFuture<Void> drained, long deadline) {
-    if ((!replica.hasUnsent() && outbox.isEmpty())
+    if ((!replica.hasUnsent() && answers.isEmpty() && outbox.isEmpty())
         || routing.reachable().isEmpty()
         || world.nanoTime() > deadline) {
       drained.complete(null);
@@ -582,7 +586,12 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       }
       liveness.onReport(summary.gone()).forEach(this::livenessChanged);
     }
-    execute(todo, this::notifyWatchersLater);
+    // Compressing megabytes of entries at once would hold up the loop. Digests wait in the same
+    // queue, so that they don't overtake entries.
+    todo.stream()
+        .filter(Send.class::isInstance)
+        .forEach(it -> answers.run(() -> execute(List.of(it))));
+    execute(todo.stream().filter(it -> !(it instanceof Send)).toList(), this::notifyWatchersLater);
   }
 
   private void deliver(NodeLife from, Message.Direct direct) {
