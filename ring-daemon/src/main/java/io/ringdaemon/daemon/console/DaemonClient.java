@@ -114,6 +114,11 @@ public final class DaemonClient implements DaemonCaller, StandIns {
     return answer(request(method, path, body.toString(), false, limit));
   }
 
+  /** Never sends the request twice, because a second answer would say that nothing has changed. */
+  public Answer changeOnceWithin(String method, String path, JsonNode body, Duration limit) {
+    return answer(request(method, path, body.toString(), true, limit));
+  }
+
   /** {@link #changeWithin} for the client library, with the messages of a command. */
   @Override
   public String call(String method, String path, String json, Duration timeout) throws IOException {

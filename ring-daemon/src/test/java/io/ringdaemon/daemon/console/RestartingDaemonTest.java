@@ -108,6 +108,30 @@ class RestartingDaemonTest {
   }
 
   @Test
+  void aLongListWhoseConnectionEndsIsNotRepeated() {
+    String put = "PUT /api/v1/pools/cameras";
+    daemon.answer("GET /api/v1/pools/cameras", 200, "{}");
+    daemon.answer(
+        put,
+        200,
+        () -> {
+          throw new IllegalStateException("the server closes the connection");
+        });
+    Outcome outcome =
+        Outcome.of(
+            ticker,
+            "pool",
+            "cameras",
+            "--count=2000",
+            "--yes",
+            "--url=" + daemon.url(),
+            "--request-timeout=1m");
+
+    assertThat(outcome.err()).contains("The change may have been made");
+    assertThat(daemon.requests()).filteredOn(it -> it.startsWith(put)).hasSize(1);
+  }
+
+  @Test
   void aChangeWithoutCredentialsIsExplained() {
     daemon.answer(LEAVE, 401, "{'detail':'The token is unknown.'}");
     assertThat(run("leave", "1m").err()).contains("The token is unknown. See --token-file");

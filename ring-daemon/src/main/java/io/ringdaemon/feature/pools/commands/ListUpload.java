@@ -39,7 +39,7 @@ record ListUpload(DaemonClient daemon, String path, PrintWriter err) {
     awaitRestart();
     CompletableFuture<Optional<Answer>> answer =
         CompletableFuture.supplyAsync(
-            () -> Optional.of(daemon.changeWithin(method, target, body, MAX_TIME)),
+            () -> Optional.of(daemon.changeOnceWithin(method, target, body, MAX_TIME)),
             ListUpload::inBackground);
     int shown = 0;
     long grownAt = daemon.ticker().nanoTime();
