@@ -58,7 +58,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
-    <!-- "mvn verify" runs the rules, a sample of the simulated scenarios, and a few end-to-end tests tagged "smoke".
+    <!-- "mvn verify" runs the rules, a sample of the simulated scenarios, and the end-to-end test tagged "smoke".
          The profile "full" also runs tests tagged "slow" (real sockets, clocks and processes, large clusters), "mutations"
          (bugs planted in the code, which the simulation must find) and, for a short time each, "fuzz" (damaged input). -->
     <excludedGroups>slow,mutations,fuzz</excludedGroups>

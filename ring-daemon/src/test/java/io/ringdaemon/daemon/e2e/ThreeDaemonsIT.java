@@ -58,7 +58,6 @@ class ThreeDaemonsIT {
   }
 
   @Test
-  @Tag("smoke")
   void theOwnerOfTheLowestTokenLeadsOnEveryNode() throws Exception {
     cluster.until(
         MOVE,
