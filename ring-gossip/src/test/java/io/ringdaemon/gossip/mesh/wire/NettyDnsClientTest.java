@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,12 @@ class NettyDnsClientTest {
           group.next(),
           List.of(server.address),
           (host, types) -> host.equals("hosts.test") ? NetUtil.LOCALHOST4 : null);
+
+  /** The first lookup loads the resolver's classes, which must not count as the time of a query. */
+  @BeforeEach
+  void warmUp() {
+    join(dns.addresses("first.test").exceptionally(unknown -> List.of()));
+  }
 
   @AfterEach
   void end() {
