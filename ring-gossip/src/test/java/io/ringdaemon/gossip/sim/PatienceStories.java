@@ -123,6 +123,8 @@ final class PatienceStories {
         sim.running().stream()
             .filter(it -> !it.equals(leader))
             .forEach(it -> it.freeze(Duration.ofMillis(1_150)));
+        sim.runFor(Duration.ofMillis(1_140));
+        assertThat(leader.leads()).as("its votes still count").isTrue();
       }
       sim.runFor(Duration.ofMillis(sim.chance().nextInt(2_000, 4_000)));
       assertThat(sim.leading()).containsExactly(leader.name());
