@@ -101,7 +101,7 @@ public final class Election {
       BiConsumer<String, String> journal) {}
 
   private final World world;
-  private final BusyWatch host;
+  private final BusyWatch busyWatch;
   private final Config config;
   private final KvStore store;
   private final Key<LeaderRecord> key;
@@ -124,7 +124,6 @@ public final class Election {
   private long lastStorageCheck;
   private long lastChange;
   private long lastFullTick;
-
   private boolean lostDiskReported;
   private KvStore.@Nullable Watch recordWatch;
   private Loop.@Nullable Timer nextTick;
@@ -146,7 +145,7 @@ public final class Election {
     this.candidacy = new Candidacy(config, lock != null, patience(), view());
     this.lastStorageCheck = world.nanoTime();
     this.lastChange = lastStorageCheck;
-    this.host = new BusyWatch(world.loop());
+    this.busyWatch = new BusyWatch(world.loop());
     this.publisher =
         new LeadershipPublisher(config.policy(), lock, config.instanceId(), world.now());
     register(context.metrics());
@@ -397,7 +396,7 @@ public final class Election {
       nextTick.cancel();
     }
     idle = slowly;
-    nextTick = host.after(slowly ? IDLE_TICK : TICK, this::tick);
+    nextTick = busyWatch.after(slowly ? IDLE_TICK : TICK, this::tick);
   }
 
   /**
@@ -406,7 +405,7 @@ public final class Election {
    * also confirms its lead between the ticks. A host at rest is spared these wake-ups.
    */
   private void confirmMoreOftenIfBusy() {
-    if (host.isBusy() && majority().isPresent() && candidacy.leading().isPresent()) {
+    if (busyWatch.isBusy() && majority().isPresent() && candidacy.leading().isPresent()) {
       for (int i = 1; i < CONFIRMATIONS_PER_BUSY_TICK; i++) {
         world
             .loop()

@@ -118,7 +118,7 @@ public final class Vote implements Majority {
   private record Problem(String node, String text, boolean renews) {}
 
   private final World world;
-  private final BusyWatch host;
+  private final BusyWatch busyWatch;
   private final NodeLife self;
   private final int patience;
   private final VoteTiming timing;
@@ -231,7 +231,7 @@ public final class Vote implements Majority {
     this.changes = new VoterChanges(world, context.key(), this, voter, steps, courier, configured);
     this.ballot = new Ballot(0, list.voters(), world.nanoTime());
     this.compared = world.nanoTime();
-    this.host = new BusyWatch(world.loop());
+    this.busyWatch = new BusyWatch(world.loop());
     list.voters().addresses().forEach(address -> contacts.put(address, new Contact()));
     this.timer = world.loop().after(Duration.ofNanos(timing.renewal()), this::tick);
     courier.receive(topic, this::received);
@@ -499,12 +499,12 @@ public final class Vote implements Majority {
     boolean urgent =
         (state == State.PRE_VOTE || state == State.CANDIDATE)
             && ballot.age(now) < 2 * timing.grant();
-    // On a busy host, a stall and a slow answer come together. Younger votes outlast both.
+    // On a busy host, a stall and a slow answer can add up, so renew the votes sooner.
     long renewal =
-        state == State.ELECTED && host.isBusy() ? timing.renewal() / 2 : timing.renewal();
+        state == State.ELECTED && busyWatch.isBusy() ? timing.renewal() / 2 : timing.renewal();
     long pause = urgent ? Math.min(MAX_RETRY, MIN_RETRY + ballot.age(now) / 2) : renewal;
     timer.cancel();
-    timer = host.after(Duration.ofNanos(pause), this::tick);
+    timer = busyWatch.after(Duration.ofNanos(pause), this::tick);
   }
 
   private void ask(String address, Contact contact) {

@@ -159,7 +159,7 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "4: a busy leader renews its votes as rarely as an idle one",
               CORE + "vote/Vote.java",
-              "host.isBusy()",
+              "busyWatch.isBusy()",
               "false",
               "leader-stalls-within-its-patience"),
           new Mutation(
