@@ -22,6 +22,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -163,6 +164,53 @@ class LargeRingProxiesIT {
     assertThat(start("nginx", "-t", "-p", ".", "-c", "nginx.conf").waitFor())
         .as(this::log)
         .isZero();
+  }
+
+  /** The second change of each pair comes at another point of the reload for the first. */
+  @Test
+  void haProxyMissesNoChangeWhileItReloads() throws Exception {
+    assertThat(start("socat", "-V").waitFor()).isZero();
+    int port = FreePorts.one();
+    answerWith(port, "started");
+    start("haproxy", ("-f haproxy.cfg " + ProxyRecipes.HAPROXY_MASTER).split(" ", -1));
+    awaitAnswer(port, "started");
+    for (int millis = 10; millis <= 320; millis *= 2) {
+      answerWith(port, "first");
+      reload();
+      Thread.sleep(millis);
+      String second = "after-" + millis;
+      answerWith(port, second);
+      reload();
+      awaitAnswer(port, second);
+    }
+  }
+
+  private void awaitAnswer(int port, String text) {
+    await()
+        .atMost(SOON)
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(() -> ask(port, "a"), text::equals);
+  }
+
+  private void answerWith(int port, String text) throws IOException {
+    String config =
+        """
+        global
+          maxconn 10
+        frontend app
+          mode http
+          bind 127.0.0.1:%d
+          http-request return status 200 content-type text/plain string %s
+        """;
+    Path next = Files.writeString(folder.resolve("next.cfg"), config.formatted(port, text));
+    Files.move(next, folder.resolve("haproxy.cfg"), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private void reload() throws IOException {
+    assertThat(start("sh", "-c", ProxyRecipes.haproxyReload()).onExit())
+        .as(this::log)
+        .succeedsWithin(SOON)
+        .returns(0, Process::exitValue);
   }
 
   private String filled(String template) {

@@ -13,13 +13,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Starts nginx and HAProxy as the manual configures them, with only ports, paths and the ring's
- * name changed. Each method returns a client of its proxy.
+ * Starts nginx and HAProxy as the manual configures them, with other ports, paths and names of
+ * rings. Each method returns a client of its proxy.
  *
  * @param node the daemon beside the proxies
  * @param dns its DNS port
  */
 record ProxyRecipes(Programs programs, Path folder, DaemonProcess node, int dns) {
+  static final String HAPROXY_MASTER = "-W -S unix@master.sock,mode,600 -p master.pid";
+
+  /** The command for a HAProxy with the options {@link #HAPROXY_MASTER}. */
+  static String haproxyReload() throws IOException {
+    return Docs.block("routing.md", "shell");
+  }
+
   EchoRequests nginxByOwner(String ring) throws IOException {
     return nginx(
         recipe("nginx", 0)
@@ -59,11 +66,16 @@ record ProxyRecipes(Programs programs, Path folder, DaemonProcess node, int dns)
 
   EchoRequests haproxyByTemplate(String ring) throws IOException {
     int port = FreePorts.one();
-    String config = recipe("haproxy", 1).replace("backend default", "backend " + ring);
+    // The recipe needs reloads within half a second, also beside other tests. Most of a reload
+    // would go into reading the system's certificates, for an HTTP client that nothing here uses.
+    String config =
+        recipe("haproxy", 1)
+            .replace("global", "global\nhttpclient.ssl.verify none")
+            .replace("backend default", "backend " + ring);
     follow(
         ring + " --template=haproxy --output=ring.cfg",
-        haproxyCommand(config, port) + " -W -p master.pid -f ring.cfg",
-        "kill -USR2 $(cat master.pid)");
+        haproxyCommand(config, port) + " -f ring.cfg " + HAPROXY_MASTER,
+        haproxyReload());
     return new EchoRequests(folder, port, "");
   }
 

@@ -80,8 +80,8 @@ class RoutingIT {
     cluster = new Cluster(folder);
     programs = new Programs(cluster, folder);
     assumeTrue(
-        programs.result(programs.start(0, "which nginx haproxy go python3")).startsWith("0 "),
-        "needs nginx, HAProxy, Go and Python");
+        programs.result(programs.start(0, "which nginx haproxy socat go python3")).startsWith("0 "),
+        "needs nginx, HAProxy, socat, Go and Python");
     int seed = FreePorts.one();
     int dns = FreePorts.one();
     for (int i = 1; i <= 3; i++) {
