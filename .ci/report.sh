@@ -9,7 +9,8 @@
 # Adds the JVMs that have started since the last call to their steps. One that has ended already is missed.
 note_jvms() {
   local pid report before=" ${jvms:-} "
-  jvms=$(pgrep -d ' ' -x java) || return 0
+  jvms=$(grep -lsx java /proc/[0-9]*/comm) || true # pgrep would read much more of each process
+  jvms=${jvms//[^0-9]/ }
   for pid in $jvms; do
     [[ $before != *" $pid "* ]] || continue
     report=$(sed -zn 's/^TEST_REPORT=//p' "/proc/$pid/environ" 2>/dev/null | tr -d '\0') || continue

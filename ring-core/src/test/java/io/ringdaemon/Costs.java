@@ -1,9 +1,12 @@
 package io.ringdaemon;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.Timer;
 import java.util.TimerTask;
@@ -21,6 +24,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class Costs implements BeforeAllCallback {
   /** A JVM that ends sooner can be missed. Looking more often would slow the tests down. */
   private static final long SAMPLE_MILLIS = 500;
+
+  /** A process can begin as a script. If it is no JVM after this many samples, it is ignored. */
+  private static final int SAMPLES_UNTIL_JAVA = 4;
 
   private static final double TICKS_PER_SECOND = 100;
 
@@ -40,11 +46,19 @@ public final class Costs implements BeforeAllCallback {
     return Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum() / TICKS_PER_SECOND;
   }
 
+  private static boolean isDescendant(ProcessHandle process) {
+    return process
+        .parent()
+        .filter(parent -> parent.equals(ProcessHandle.current()) || isDescendant(parent))
+        .isPresent();
+  }
+
   private static final class Meter extends TimerTask implements AutoCloseable {
     private final Class<?> test;
     private final long began = System.nanoTime();
     private final double usedBefore;
     private final Set<ProcessHandle> jvms = ConcurrentHashMap.newKeySet();
+    private final Map<String, Integer> samples = new HashMap<>(); // by process ID
     private final Timer timer = new Timer("costs", true);
 
     Meter(Class<?> test) throws IOException {
@@ -55,11 +69,16 @@ public final class Costs implements BeforeAllCallback {
 
     @Override
     public void run() {
-      ProcessHandle.current()
-          .descendants()
-          .filter(process -> !jvms.contains(process))
-          .filter(process -> process.info().command().orElse("").endsWith("/java"))
-          .forEach(jvms::add);
+      // ProcessHandle.descendants() would read the state of all processes each time.
+      for (String name : new File("/proc").list()) {
+        if (Character.isDigit(name.charAt(0))
+            && samples.merge(name, 1, Integer::sum) <= SAMPLES_UNTIL_JAVA) {
+          ProcessHandle.of(Long.parseLong(name))
+              .filter(process -> process.info().command().orElse("").endsWith("/java"))
+              .filter(Costs::isDescendant)
+              .ifPresent(jvms::add);
+        }
+      }
     }
 
     @Override

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A healed cut disturbs nobody, and a real failure is noticed as fast as without the check. */
+@Tag("simulation")
 class SuspicionCheckTest {
   @ParameterizedTest
   @CsvSource({"4,1,2", "4,1,4", "4,1,8", "5,2,3", "10,1,4", "10,5,4", "10,5,30"})
