@@ -18,7 +18,7 @@ from typing import Any, NamedTuple
 
 from network import FOLDER, Host
 from referee_errors import passing_refusal, unexpected_exceptions
-from referee_host import LOCK_CLIENTS, PROGRAMS, RefereeHost, build_programs
+from referee_host import PROGRAMS, RefereeHost, build_programs, lock_clients
 from referee_rules import MERGE_TIME, STOP_TIME, Line, Rules, Work
 from referee_store import Store
 
@@ -179,7 +179,7 @@ class Cluster:
         host.run_daemon()
 
     def run_programs(self, host: RefereeHost) -> None:
-        for name, command in (PROGRAMS | LOCK_CLIENTS if self.setup.has_locks else PROGRAMS).items():
+        for name, command in (PROGRAMS | lock_clients(self.setup.store is not None) if self.setup.has_locks else PROGRAMS).items():
             host.run_program(name, command)
 
     def edit(self, host: RefereeHost, items: Items) -> None:

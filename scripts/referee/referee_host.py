@@ -34,13 +34,17 @@ PROGRAMS = {
 # "consul lock" ends when it loses its lock. Its command stops at once, as the manual asks.
 CONSUL_LOCK = """export CONSUL_HTTP_ADDR=127.0.0.1:7980 CONSUL_HTTP_TOKEN_FILE=$RING_DAEMON_TOKEN_FILE
 while sleep 1; do "$REFEREE_CONSUL" lock -shell=false referee/lock sh -c '"$0" consul 0 & trap "kill -9 $!" TERM; wait' "$0"; done"""
-LOCK_CLIENTS = {
-    "consul": ["sh", "-c", CONSUL_LOCK, TASK],
-    "patroni": ["sh", "-c", 'exec "$REFEREE_PATRONI/bin/python" -B "$@"', "sh", str(SOURCES / "primary.py"), TASK],
-}
 WORKERS = ("go", "work")  # those that exit if their pool is unknown at their start
 CROWD = ["python3", "-B", str(SOURCES / "crowd.py")]
 TABLES = ("jobs", "job-table", "pools", "elections", "large-pools", "pool-pieces", "strong-locks")
+
+
+def lock_clients(has_store: bool) -> dict[str, list[str]]:
+    consistency = "consistent" if has_store else "default"  # as in docs/locks.md, "Patroni"
+    return {
+        "consul": ["sh", "-c", CONSUL_LOCK, TASK],
+        "patroni": ["sh", "-c", 'exec "$REFEREE_PATRONI/bin/python" -B "$@"', "sh", str(SOURCES / "primary.py"), TASK, consistency],
+    }
 
 
 def build_programs() -> None:

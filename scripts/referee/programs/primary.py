@@ -13,6 +13,7 @@ from patroni.dcs.consul import Consul  # type: ignore[import-not-found]
 from patroni.exceptions import DCSError  # type: ignore[import-not-found]
 from patroni.postgresql.mpp import get_mpp  # type: ignore[import-not-found]
 
+TASK, CONSISTENCY = sys.argv[1:]
 NAME = os.environ["REFEREE_HOST"]
 CONFIRMED = Path(os.environ["REFEREE_FOLDER"]) / "confirmed"  # has as many bytes as writes were confirmed
 TOKEN = Path(os.environ["RING_DAEMON_TOKEN_FILE"])
@@ -22,14 +23,15 @@ TIMES = {"ttl": 30, "loop_wait": 10, "retry_timeout": 10}  # Patroni's defaults
 class Primary:
     def __init__(self) -> None:
         self._token = TOKEN.read_text().strip()
-        self._store = Consul({"scope": "referee", "name": NAME, "host": "127.0.0.1:7980", "token": self._token, **TIMES}, get_mpp({}))
+        consul = {"host": "127.0.0.1:7980", "token": self._token, "consistency": CONSISTENCY}
+        self._store = Consul({"scope": "referee", "name": NAME, **consul, **TIMES}, get_mpp({}))
         self._task: subprocess.Popen[bytes] | None = None
 
     def run(self) -> None:
         while True:
             if (token := TOKEN.read_text().strip()) != self._token:  # in a rotation, an operator edits Patroni's file and reloads it
                 self._token = token
-                self._store.reload_config({"consul": {"token": token}, **TIMES})
+                self._store.reload_config({"consul": {"token": token, "consistency": CONSISTENCY}, **TIMES})
             try:
                 self._step()
             except DCSError:
@@ -60,7 +62,7 @@ class Primary:
             time.sleep(2)
         else:
             # If the referee kills this process, the task ends too, as with the watchdog of Patroni.
-            self._task = self._task or subprocess.Popen(["setpriv", "--pdeathsig=KILL", sys.argv[1], "patroni", "0"])
+            self._task = self._task or subprocess.Popen(["setpriv", "--pdeathsig=KILL", TASK, "patroni", "0"])
             if self._store.set_config_value(json.dumps({"count": count + 1}), cluster.config.version if cluster.config else 0):
                 with CONFIRMED.open("ab") as file:
                     file.write(b".")
