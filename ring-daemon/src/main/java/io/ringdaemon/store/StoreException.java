@@ -1,7 +1,9 @@
 package io.ringdaemon.store;
 
+import io.ringdaemon.kv.StoreFailure;
+
 /** A request to a store failed. The message says what to do, if that is known. */
-public final class StoreException extends RuntimeException {
+public final class StoreException extends RuntimeException implements StoreFailure {
   private static final long serialVersionUID = 1;
 
   /** Why it failed, and whether a retry may help. */

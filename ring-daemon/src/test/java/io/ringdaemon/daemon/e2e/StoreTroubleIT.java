@@ -56,6 +56,13 @@ class StoreTroubleIT {
           "the heartbeat is overdue",
           () -> node.page(HEALTH).matches("(?s).*is shown is ([7-9]|\\d\\d+) s old.*"));
       assertThat(node.status("/api/v1/rings/default/owners?key=a")).isEqualTo(200);
+      for (HttpResponse<String> answer :
+          List.of(
+              Requests.send(node.to("/v1/kv/leader?consistent")),
+              put(node, "session/create", "{}"))) {
+        assertThat(answer.statusCode()).isEqualTo(500);
+        assertThat(answer.body()).contains("A request to etcd or Consul failed: ");
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.ringdaemon.web.http;
 
+import io.ringdaemon.kv.StoreFailure;
 import io.ringdaemon.metrics.Latency;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.text.Failures;
@@ -448,6 +449,11 @@ public final class Router implements HttpHandler {
           new HttpProblem(
                   504, "The change isn't visible on this node yet. Check before you repeat it.")
               .ofType("not-visible-yet"));
+    }
+    if (cause instanceof StoreFailure) {
+      String detail = "A request to etcd or Consul failed: " + cause.getMessage();
+      log.log(System.Logger.Level.WARNING, request.method() + " " + request.path() + ": " + detail);
+      return errors.of(request, new HttpProblem(500, detail)); // Consul's clients repeat only 500
     }
     if (cause instanceof CancellationException) {
       return Response.text(CLIENT_DISCONNECTED, ""); // recorded, but not sent
