@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When an instance joins or leaves, the new view copies all tokens. A view for each change would
  * make a deploy cost the square of the ring's size. So a large ring pauses after each view, for a
- * time in proportion to its tokens, and the next view has all changes of that pause.
+ * time in proportion to its tokens, and the next view has all changes of that pause. A small ring
+ * pauses only while it changes very often, because its views would otherwise fill the loop.
  *
  * <p><b>Threading:</b> confined to the loop, except for methods that say otherwise.
  */
@@ -42,8 +43,11 @@ public final class ApplicationRing {
   /** A tenth of a second for 1,000 instances of weight 1. */
   private static final Duration PAUSE_PER_TOKEN = Duration.ofNanos(200);
 
-  /** Rings of up to about 100 instances show each change at once. */
+  /** A ring whose pause would be shorter is <i>small</i>. It has up to about 100 instances. */
   private static final Duration MIN_PAUSE = Duration.ofMillis(10);
+
+  /** A small ring shows so many changes in each second at once. */
+  private static final int VIEWS_WITHOUT_PAUSE = 20;
 
   private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
@@ -61,6 +65,8 @@ public final class ApplicationRing {
   private RingDesc seen = RingDesc.EMPTY; // a stored value
   private RingDesc live = RingDesc.EMPTY; // the same without tombstones
   private Loop.@Nullable Timer pause;
+  private long second; // of elapsed time, in which the last view was made
+  private int viewsInSecond;
 
   /** Not null while a change waits for the end of the pause. Completes when the view has it. */
   private @Nullable CompletableFuture<Void> nextView;
@@ -116,19 +122,31 @@ public final class ApplicationRing {
   }
 
   private void startPause() {
-    Duration length = PAUSE_PER_TOKEN.multipliedBy(ring.tokenCount());
-    if (pause == null && length.compareTo(MIN_PAUSE) >= 0) {
+    Duration length = pauseAfterView();
+    if (pause == null && !length.isZero()) {
       pause =
           world
               .loop()
               .after(
-                  length.compareTo(MAX_PAUSE) < 0 ? length : MAX_PAUSE,
+                  length,
                   () -> {
                     if (endPause()) {
                       startPause();
                     }
                   });
     }
+  }
+
+  private Duration pauseAfterView() {
+    long now = Duration.ofNanos(world.nanoTime()).toSeconds();
+    viewsInSecond = now == second ? viewsInSecond + 1 : 1;
+    second = now;
+
+    Duration length = PAUSE_PER_TOKEN.multipliedBy(ring.tokenCount());
+    if (length.compareTo(MIN_PAUSE) < 0) {
+      return viewsInSecond < VIEWS_WITHOUT_PAUSE ? Duration.ZERO : MIN_PAUSE;
+    }
+    return length.compareTo(MAX_PAUSE) < 0 ? length : MAX_PAUSE;
   }
 
   /** Shows the changes that have waited. Returns whether there were any. */

@@ -447,6 +447,12 @@ public final class Registrar {
     entry.ifPresent(any -> forgetCrashedIfStopped(follow(ring)));
   }
 
+  /** Completes when lookups in the ring show all that was written so far. */
+  public CompletionStage<Void> shown(String ring) {
+    ApplicationRing followed = rings.get(ring);
+    return followed == null ? CompletableFuture.completedFuture(null) : followed.shown();
+  }
+
   /**
    * If the last process has left in order, one that crashed shortly before is no cause for alarm.
    */

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -372,6 +373,26 @@ final class RegistrarTest {
 
     time.runFor(Duration.ofMillis(20));
     assertThat(whenConfirmed).isCompletedWithValue("healthy");
+  }
+
+  @Test
+  void aSmallRingThatChangesVeryOftenShowsSeveralChangesInOneView() {
+    for (int i = 0; i < 19; i++) {
+      assertThat(put(request("w-" + i, "a"), Duration.ZERO)).isCompleted();
+    }
+    long views = rings.get("cache").index();
+
+    for (int i = 19; i < 60; i++) {
+      var unused = put(request("w-" + i, "a"), Duration.ZERO);
+    }
+    loop.enter(() -> registrar.delete("cache", "w-0", "a"));
+    CompletionStage<Void> shown = registrar.shown("cache");
+    assertThat(shown).isNotDone();
+    time.runFor(Duration.ofMillis(10));
+
+    assertThat(shown).isCompleted();
+    assertThat(rings.get("cache").ring().instances()).hasSize(59);
+    assertThat(rings.get("cache").index() - views).isBetween(1L, 2L);
   }
 
   private static String pod(int deploy, int number) {

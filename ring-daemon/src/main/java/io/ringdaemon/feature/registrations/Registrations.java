@@ -238,13 +238,13 @@ public final class Registrations implements Feature {
     String id = request.pathParam("id");
     RegistrationBody.checkNames(ring, id);
     return WorkQueue.of(world.loop())
-        .call(
+        .submit(
             Ticket.end(holder(request)),
             request.clientHasGone(),
             () -> {
               registrar.delete(ring, id, incarnation, sharedAs);
               ids.ifPresent(it -> it.free(ring, id));
-              return id;
+              return registrar.shown(ring);
             })
         .handleAsync(
             (done, failure) -> failure == null ? Response.empty(204) : refuse(failure), answers);
