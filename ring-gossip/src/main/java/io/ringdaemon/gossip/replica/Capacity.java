@@ -1,6 +1,7 @@
 package io.ringdaemon.gossip.replica;
 
 import io.ringdaemon.kv.Mergeable;
+import io.ringdaemon.kv.Quota;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,9 +39,7 @@ final class Capacity {
     }
     if (held.size() < arriving.content().size() && used <= mostBytes) {
       int tombstones = slot.value().tombstones();
-      // New tombstones must get in, so that the next purge drops old ones that would last for
-      // months.
-      int maxTombstones = MAX_TOMBSTONES + (slot.hasLastingTombstones() ? MAX_TOMBSTONES / 10 : 0);
+      int maxTombstones = MAX_TOMBSTONES + tombstonesBetweenPurges(slot);
       int instances = slot.value().content().size() - tombstones;
       for (String id : arriving.content()) {
         if (held.contains(id)) {
@@ -65,6 +64,17 @@ final class Capacity {
       slot.refusedEntries();
     }
     return admitted;
+  }
+
+  /**
+   * Where a purge lets the oldest tombstones expire, new ones must get in until then. Otherwise old
+   * ones would last for months, or each comparison would fetch the refused ones again.
+   */
+  private static int tombstonesBetweenPurges(Slot<?> slot) {
+    if (slot.quota() == Quota.APPLICATIONS) {
+      return MAX_TOMBSTONES / 2;
+    }
+    return slot.hasLastingTombstones() ? MAX_TOMBSTONES / 10 : 0;
   }
 
   /** Entries refused since the start. Any thread. */

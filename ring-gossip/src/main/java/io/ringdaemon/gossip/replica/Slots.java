@@ -48,7 +48,7 @@ final class Slots {
 
   /**
    * Unix seconds. Earlier tombstones count as expired, because the quota had too many. Dropping
-   * them isn't enough: nodes purge at different times, so they would get them back from each other.
+   * them isn't enough: they would come back from a node that purges later.
    */
   private final Map<Quota, Long> tombstonesSince = new EnumMap<>(Quota.class);
 
@@ -212,7 +212,8 @@ final class Slots {
         ofQuota.stream().mapToInt(slot -> slot.value().tombstones()).sum() - quota.maxTombstones();
     if (excess > 0) {
       long[] dates = ofQuota.stream().flatMapToLong(Slots::tombstoneDates).sorted().toArray();
-      tombstonesSince.put(quota, dates[excess - 1] + 1);
+      // By whole minutes, so that nodes agree although the latest ones haven't reached them all.
+      tombstonesSince.put(quota, (Math.floorDiv(dates[excess - 1], 60) + 1) * 60);
     }
     long latest = now.minus(MIN_TOMBSTONE_AGE).getEpochSecond();
     tombstonesSince.computeIfPresent(quota, (any, since) -> Math.min(since, latest));

@@ -29,6 +29,7 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import io.ringdaemon.time.internal.ClockReading;
@@ -39,6 +40,7 @@ import io.ringdaemon.time.internal.WorkQueue;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -77,7 +79,10 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private static final long COMPARE_AFTER_CHANGE = Duration.ofSeconds(30).toNanos();
 
   private static final Duration CLOCK_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration PURGE_INTERVAL = Duration.ofMinutes(1);
+
+  /** Also before the first purge, which must not rely on a clock that no peer has confirmed. */
+  private static final Duration MIN_PURGE_PAUSE = Duration.ofSeconds(50);
+
   private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(500);
   private static final Duration NEW_PEERS_DELAY = Duration.ofMillis(350);
   private static final int NEW_PEERS_PER_SECOND = 3;
@@ -131,7 +136,8 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private int newPeersThisSecond;
   private final LogLimiter logLimiter = new LogLimiter();
   private boolean clockProblemLogged;
-  private final List<PeriodicTask> timers = new ArrayList<>();
+  private @Nullable PeriodicTask exchanges;
+  private Loop.Timer nextPurge = () -> {};
   private boolean stopped;
 
   private static final class WatchedKey<V extends Mergeable<V>> {
@@ -204,10 +210,10 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
             () -> {
               monitor.start();
               checkClock();
-              timers.add(
+              exchanges =
                   PeriodicTask.start(
-                      world, config.pullPushInterval(), 0.2, this::exchangeWithRandomPeer));
-              timers.add(PeriodicTask.start(world, PURGE_INTERVAL, 0.1, this::purge));
+                      world, config.pullPushInterval(), 0.2, this::exchangeWithRandomPeer);
+              schedulePurge();
             });
   }
 
@@ -223,8 +229,10 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private void stopTimers() {
     stopped = true;
     monitor.stop();
-    timers.forEach(PeriodicTask::stop);
-    Stream.of(broadcasts, comparisons).filter(Objects::nonNull).forEach(PeriodicTask::stop);
+    nextPurge.cancel();
+    Stream.of(exchanges, broadcasts, comparisons)
+        .filter(Objects::nonNull)
+        .forEach(PeriodicTask::stop);
   }
 
   /**
@@ -789,7 +797,19 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     return new EventTime(clocks.instant(), world.nanoTime());
   }
 
+  /**
+   * All nodes purge in the first second of each minute, and so drop the same tombstones. Otherwise
+   * their replicas would always differ, and each comparison would list thousands of entries.
+   */
+  private void schedulePurge() {
+    Instant now = clocks.instant();
+    Instant minute = now.plus(MIN_PURGE_PAUSE).truncatedTo(ChronoUnit.MINUTES).plusSeconds(60);
+    // The margin covers a timer that is early by the wall clock.
+    nextPurge = world.loop().after(Duration.between(now, minute).plusMillis(100), this::purge);
+  }
+
   private void purge() {
+    schedulePurge();
     execute(replica.purge(clocks.instant()));
     keyValues = replica.keyValues();
   }

@@ -6,6 +6,8 @@ import io.ringdaemon.Sample;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.replica.Message;
 import io.ringdaemon.gossip.wire.MessageCodec;
+import io.ringdaemon.kv.Quota;
+import io.ringdaemon.model.ApplicationRingCodec;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingDesc;
@@ -81,6 +83,43 @@ class GossipKvStoreTest {
     net.runFor(Duration.ofSeconds(10));
     node(net, "a-3").beat(16, InstanceState.LEAVING);
     net.time.runUntil(SOON, () -> leaving(net, "b-3", "a-3") && leaving(net, "b-2", "a-3"));
+  }
+
+  @Test
+  @Tag("slow")
+  void aRingAtItsLimitOfTombstonesCausesLittleMoreTrafficThanOneBelowIt() {
+    int limit = Quota.APPLICATIONS.maxTombstones();
+
+    assertThat(bytesWhileProcessesLeave(limit + 100))
+        .isLessThan(bytesWhileProcessesLeave(limit / 2) * 3 / 2);
+  }
+
+  /** Ten processes leave in each second, for two minutes. */
+  private static long bytesWhileProcessesLeave(int earlierTombstones) {
+    GossipNet net = started(6, false, List.of("a", "b", "c"));
+    long now = net.time.now().getEpochSecond();
+    var earlier =
+        IntStream.range(0, earlierTombstones)
+            .mapToObj(i -> InstanceDesc.tombstone("earlier-" + i, now - 100 - i / 10))
+            .toList();
+    net.nodes.forEach(node -> write(node, earlier));
+    net.runFor(Duration.ofMinutes(1));
+
+    net.mesh.bytes = 0;
+    for (int i = 0; i < 1_200; i++) {
+      long second = net.time.now().getEpochSecond();
+      write(net.nodes.get(i % 3), List.of(InstanceDesc.tombstone("later-" + i, second)));
+      net.runFor(Duration.ofMillis(100));
+    }
+    return net.mesh.bytes;
+  }
+
+  private static void write(GossipNet.Node node, List<InstanceDesc> entries) {
+    node.loop.execute(
+        () ->
+            node.store.cas(
+                ApplicationRingCodec.key("pods"),
+                ring -> ring.merge(RingDesc.of(entries)).value()));
   }
 
   @Test
@@ -168,9 +207,10 @@ class GossipKvStoreTest {
     assertThat(took).allSatisfy(one -> assertThat(one).isLessThan(Duration.ofSeconds(15)));
   }
 
+  /** The periodic round has a random phase. With this seed it doesn't come in the first 35 ms. */
   @Test
   void afterEachQuietTimeAChangeIsSentAtOnceAndThenRepeated() {
-    GossipNet net = started(1, false, zoned(5));
+    GossipNet net = started(2, false, zoned(5));
     GossipNet.Node node = node(net, "a-0");
     for (int i = 0; i < 3; i++) {
       net.runFor(Duration.ofMinutes(1));

@@ -4,6 +4,7 @@ import io.ringdaemon.election.LeaderRecordCodec;
 import io.ringdaemon.gossip.store.GossipConfig.ZoneRouting;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.model.ApplicationRingCodec;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingCodec;
@@ -52,7 +53,8 @@ final class GossipNet {
               loop.world(),
               end,
               config,
-              List.of(RingCodec.INSTANCE, LeaderRecordCodec.INSTANCE),
+              List.of(
+                  RingCodec.INSTANCE, LeaderRecordCodec.INSTANCE, ApplicationRingCodec.INSTANCE),
               Metrics.noop());
       nodes.add(this);
       loop.execute(() -> store.start());
