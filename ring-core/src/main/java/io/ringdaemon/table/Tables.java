@@ -11,9 +11,9 @@ import io.ringdaemon.table.internal.ValueStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the kind of a {@link SharedTable}, and is the only class that inspects its store and
- * disk. Released constructors take a plain {@link KvStore} and {@link TableDisk}, so the types
- * can't require more. {@code StoresTest} checks that the daemon's own get all safeguards.
+ * Chooses the kind of a {@link SharedTable} by inspecting its store and disk. Released constructors
+ * take a plain {@link KvStore} and {@link TableDisk}, so the types can't require more. {@code
+ * StoresTest} checks that the daemon's own get all safeguards.
  */
 @SuppressWarnings("unchecked") // all interfaces of a disk or an owner are about the same table
 final class Tables {
