@@ -131,7 +131,10 @@ add_daemon_flags() {
   esac
   case ${RING_DAEMON_PROFILE:-default} in
     default) flags="$flags $compiling" ;;
-    quick) flags="$flags -XX:TieredStopAtLevel=1" ;; # for locks, the optimizing compiler pays only after minutes of full load
+    quick) # for locks, the optimizing compiler pays only after minutes of full load
+      flags="$flags -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 -XX:C1MaxInlineSize=60 -XX:C1InlineStackLimit=10"
+      flags="$flags -XX:+UseTransparentHugePages ${heap_mib:+-Xms64m}" # a heap that the user has sized may be smaller
+      ;;
     small) flags="$flags -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -Xms12m -Xmn2m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30" ;;
     *)
       say "Invalid RING_DAEMON_PROFILE \"$RING_DAEMON_PROFILE\": use default, quick or small."

@@ -23,6 +23,6 @@ public final class Revisions<V extends EntryMap<?, V>> extends EntryMap<Revision
   }
 
   Optional<Revision<V>> latest() {
-    return entries().stream().findFirst();
+    return entries().isEmpty() ? Optional.empty() : Optional.of(entries().get(0));
   }
 }

@@ -28,6 +28,9 @@ public record LoneGossip(NodeContext node, Collection<RingRuntime> rings) implem
 
   /** Why {@code ring} grants nothing, and what to do; empty if it may. */
   public Optional<String> refusal(RingMember ring) {
+    if (ring.majority().isPresent()) {
+      return Optional.empty();
+    }
     return cause(ring)
         .map(cause -> cause + " " + ACTION)
         .or(
