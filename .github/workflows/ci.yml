@@ -27,7 +27,7 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: ~/.cache/ring-daemon/partners
-          key: partners-${{ hashFiles('scripts/partners/*/go.*', 'scripts/releases.txt') }}
+          key: partners-${{ hashFiles('scripts/dev/partners/*/go.*', 'scripts/dev/releases.txt') }}
       - run: |
           ln -s "$JAVA_HOME" /usr/lib/jvm/temurin-25
           git config --global --add safe.directory '*'
@@ -49,7 +49,7 @@ jobs:
         with: {fetch-depth: 0}
       - run: |
           git config --global --add safe.directory '*'
-          scripts/release "$GITHUB_REF_NAME"
+          scripts/dev/release "$GITHUB_REF_NAME"
           mv target/release/* files
       - uses: actions/upload-artifact@v4
         with:

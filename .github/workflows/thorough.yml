@@ -42,7 +42,7 @@ jobs:
       - run: |
           git config --global --add safe.directory '*'
           .ci/install
-          scripts/partners/build consul
+          scripts/dev/partners/build consul
       - if: matrix.part == 'routing'
         name: Unpack systemd-resolved, whose package would replace resolv.conf
         working-directory: /tmp

@@ -64,7 +64,7 @@ public final class ReleasedClasses {
     Path present = jar(Path.of("target/classes"), scratch.resolve("present.jar"));
     SortedSet<String> changes = new TreeSet<>();
     int compared = 0;
-    for (String commit : run(ROOT + "/scripts/released", "--list").lines().toList()) {
+    for (String commit : run(ROOT + "/scripts/dev/released", "--list").lines().toList()) {
       if (!run("git", "ls-tree", commit, SOURCES).isEmpty()) { // or the module is newer
         Path folder = Files.createDirectory(scratch.resolve(commit));
         run("git", "archive", "--output=" + folder + ".tar", commit, SOURCES);

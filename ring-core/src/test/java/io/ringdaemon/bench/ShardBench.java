@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /**
  * Measures what a tenant's shard costs: 100 of 1,000 instances with 512 tokens each, in three
  * zones. The goals are 50 µs uncached, 200 µs uncached with lookback, and 0.2 µs cached. dskit's
- * figures: {@code cd scripts/interop/vectors && go run . -bench}.
+ * figures: {@code cd scripts/dev/interop/vectors && go run . -bench}.
  *
  * <p>Run from the root after {@code mvn -q -pl proto,ring-core test-compile}: {@code java -cp
  * ring-core/target/classes:ring-core/target/test-classes:...HdrHistogram.jar

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Package managers upgrade only to a higher number. {@code scripts/version} sets it. */
+/** Package managers upgrade only to a higher number. {@code scripts/dev/version} sets it. */
 class VersionsTest {
   private static final Path ROOT = Path.of(System.getProperty("project.root"));
   private static final Pattern VERSION =
@@ -21,7 +21,7 @@ class VersionsTest {
           "(?m)(?:<artifactId>ring-.*\\s*<version>|^version = \"|^  \"version\": \"|^(?:appV|v)ersion: |/ring-daemon:)(\\d+\\.\\d+\\.\\d+)");
 
   private static List<String> commits() throws IOException {
-    return Files.readAllLines(ROOT.resolve("scripts/releases.txt")).stream()
+    return Files.readAllLines(ROOT.resolve("scripts/dev/releases.txt")).stream()
         .filter(line -> !line.startsWith("#"))
         .map(line -> line.substring(0, 8))
         .toList();
@@ -61,7 +61,7 @@ class VersionsTest {
     String next = " 0.%d.0".formatted(commits().size() + 1);
     assertThat(found)
         .hasSizeGreaterThan(19)
-        .allMatch(it -> it.endsWith(next), "set by scripts/version");
+        .allMatch(it -> it.endsWith(next), "set by scripts/dev/version");
   }
 
   @Test

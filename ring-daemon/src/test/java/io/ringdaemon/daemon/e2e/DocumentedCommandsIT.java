@@ -49,7 +49,7 @@ class DocumentedCommandsIT {
         "the README's examples: ReadmeIT");
     except("^mvn ", "builds the project, as CI does");
     except("^npm install ", "needs a project beside the clone: clients/node/test/run");
-    except("ring-daemon (attach|forget ring) ", "needs Cortex: scripts/interop");
+    except("ring-daemon (attach|forget ring) ", "needs Cortex: scripts/dev/interop");
     except("^curl .*--oauth2-bearer", "needs the tokens of init: ExamplesIT");
     except("^apt-get |/etc/ring-daemon/", "changes this machine: CI installs the package");
     except(
@@ -66,11 +66,11 @@ class DocumentedCommandsIT {
     except("^systemctl ", "needs systemd");
     except("^(docker|podman|skopeo) ", "needs a container runtime");
     except("^ *consul ", "needs Consul: LocksIT");
-    except("^ *patronictl ", "needs Patroni: scripts/hosts/move_patroni.py");
+    except("^ *patronictl ", "needs Patroni: scripts/dev/hosts/move_patroni.py");
     except("ring-daemon migrate ", "needs etcd and Consul: MigrateIT");
     except(
         "ring-daemon jobs? ",
-        "needs celery, and jobs that have run: JobsIT, CeleryBeatIT, scripts/hosts/jobs.py");
+        "needs celery, and jobs that have run: JobsIT, CeleryBeatIT, scripts/dev/hosts/jobs.py");
     except(
         "ring-daemon (pool|work) |poll-devices ",
         "needs cameras and their list: PoolsIT, PoolClientsIT");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Jobs on two hosts and a witness. scripts/hosts/jobs.py tests them with cron and failures. */
+/** Jobs on two hosts and a witness. scripts/dev/hosts/jobs.py tests them with cron and failures. */
 @Tag("slow")
 class JobsIT {
   private static final Duration SOON = Duration.ofMinutes(3);

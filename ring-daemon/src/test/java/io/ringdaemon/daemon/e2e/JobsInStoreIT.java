@@ -148,7 +148,7 @@ class JobsInStoreIT {
 
   private static String released(String argument) throws Exception {
     Process process =
-        new ProcessBuilder(ROOT + "/scripts/released", argument)
+        new ProcessBuilder(ROOT + "/scripts/dev/released", argument)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

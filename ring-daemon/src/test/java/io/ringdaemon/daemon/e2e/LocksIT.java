@@ -74,7 +74,7 @@ class LocksIT {
       case "python" ->
           List.of(
               folder.resolve("python/bin/python").toString(),
-              Path.of(System.getProperty("project.root"), "scripts/interop/lock.py").toString(),
+              Path.of(System.getProperty("project.root"), "scripts/dev/interop/lock.py").toString(),
               address,
               key);
       default ->

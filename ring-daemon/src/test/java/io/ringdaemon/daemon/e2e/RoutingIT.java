@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The manual's recipes for nginx and HAProxy, and the Go client, beside three daemons. In the ring
  * {@code default} each daemon stands for a server, and in {@code web} servers register themselves.
- * scripts/hosts/routing.py measures how fast the proxies follow.
+ * scripts/dev/hosts/routing.py measures how fast the proxies follow.
  */
 @Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -136,7 +136,7 @@ class UpgradeIT {
   /** What each release has added, by commit, oldest first. */
   private static Map<String, String> additions() throws IOException {
     Map<String, String> additions = new LinkedHashMap<>();
-    Files.readAllLines(ROOT.resolve("scripts/releases.txt")).stream()
+    Files.readAllLines(ROOT.resolve("scripts/dev/releases.txt")).stream()
         .filter(line -> !line.startsWith("#"))
         .map(line -> line.split(" +", 2))
         .forEach(words -> additions.put(words[0], words[1]));
@@ -159,7 +159,7 @@ class UpgradeIT {
 
   private Path launcher(String release) throws Exception {
     if (additions().containsKey(release)) {
-      return Path.of(run(ROOT.resolve("scripts/released").toString(), release));
+      return Path.of(run(ROOT.resolve("scripts/dev/released").toString(), release));
     }
     if (!release.endsWith(".tar.gz")) {
       return Path.of(release);

@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * A member of one ring by dskit, the library of Mimir, Loki and Tempo: the program in
- * scripts/interop/checker/member.
+ * scripts/dev/interop/checker/member.
  */
 final class GoMember extends Partner {
   /** {@code seed} is the gossip port of a member. */

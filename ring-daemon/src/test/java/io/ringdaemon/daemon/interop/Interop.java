@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
 /**
- * {@code scripts/interop/run}: rings shared with Cortex and dskit in real stores, and compared with
+ * {@code scripts/dev/interop/run}: rings shared with Cortex and dskit in real stores, and compared with
  * what the reference library computes. A line a check; exit code 0 only if every one was made and
  * held.
  *

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The option {@code pools.min_lease}. scripts/hosts/chart.py tests it with real daemons. */
+/** The option {@code pools.min_lease}. scripts/dev/hosts/chart.py tests it with real daemons. */
 class MinLeaseTest {
   @Test
   void onlyAShorterLeaseIsRaised() {

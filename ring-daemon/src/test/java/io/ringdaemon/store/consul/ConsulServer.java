@@ -61,7 +61,7 @@ public final class ConsulServer extends RealServer {
   public static String program() {
     Assumptions.assumeTrue(
         consul().isPresent(),
-        "there is no Consul: build it by scripts/partners, put it on the PATH, or say"
+        "there is no Consul: build it by scripts/dev/partners, put it on the PATH, or say"
             + " -Dconsul=/path/to/consul");
     return consul().orElseThrow();
   }

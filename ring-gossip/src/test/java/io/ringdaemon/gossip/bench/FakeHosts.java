@@ -61,7 +61,7 @@ import java.util.stream.Stream;
  * <p>Arguments: the file with the keys, the cluster label, the port, the number of hosts, their
  * tokens, and for a ring in etcd or Consul the file to write its value to. It prints one line of
  * JSON when it listens, and one for each line of input: {@code join} adds a host first, anything
- * else only asks. It ends with its input. scripts/benchmarks/scale runs it.
+ * else only asks. It ends with its input. scripts/dev/benchmarks/scale runs it.
  */
 public final class FakeHosts {
   private static final Key<RingDesc> RING = new Key<>("collectors/default", RingCodec.INSTANCE);

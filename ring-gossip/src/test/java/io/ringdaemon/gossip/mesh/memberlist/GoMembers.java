@@ -41,7 +41,7 @@ import java.util.stream.Collectors;
 
 /**
  * Our nodes in one cluster with members by the Go libraries, over both transports. Run by
- * scripts/interop/run with the program in scripts/interop/checker/member as argument. Fails at the
+ * scripts/dev/interop/run with the program in scripts/dev/interop/checker/member as argument. Fails at the
  * first promise that isn't kept.
  */
 final class GoMembers {

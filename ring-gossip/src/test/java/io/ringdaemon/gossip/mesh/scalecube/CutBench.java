@@ -8,7 +8,7 @@ import java.util.logging.Logger;
 /**
  * Cuts one of many nodes off for 8 s, in virtual time, and prints how often the others then
  * suspected each other. Arguments: the number of nodes, at most 254, and {@code older} for the
- * rules of older releases. scripts/benchmarks/scale runs it.
+ * rules of older releases. scripts/dev/benchmarks/scale runs it.
  */
 public final class CutBench {
   private static final Logger LOG = Logger.getLogger("io.ringdaemon");

@@ -18,7 +18,7 @@ import java.util.logging.Logger;
 
 /**
  * How soon all nodes know of failures, in virtual time, with the present rules and with those of
- * 9f43d5e8. Arguments: the number of nodes, at most 254, and of seeds. scripts/benchmarks/scale
+ * 9f43d5e8. Arguments: the number of nodes, at most 254, and of seeds. scripts/dev/benchmarks/scale
  * runs it.
  */
 public final class DetectionBench {

@@ -1,0 +1,7 @@
+module ring-daemon.local/follower
+
+go 1.22
+
+require ring-daemon.local/ringdaemon v0.0.0
+
+replace ring-daemon.local/ringdaemon => ../../../../../clients/go
