@@ -12,8 +12,6 @@ import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.ring.Ring;
-import io.ringdaemon.time.internal.Lane;
-import io.ringdaemon.time.internal.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +25,6 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes through the leader in whole clusters, from a seed. */
 @Tag("simulation")
@@ -124,39 +121,6 @@ class ChangesTest {
         () ->
             sim.running().stream()
                 .allMatch(node -> IntStream.range(0, 1_000).noneMatch(i -> node.sees(id(i)))));
-  }
-
-  /** Each task of its loop takes a third of a millisecond, as in a process that just started. */
-  @ParameterizedTest
-  @MethodSource("seeds")
-  @ValueSource(longs = 1928869274)
-  @Tag("slow")
-  void aLeaderKeepsItsLeadWhileManyFlagsAreChangedAtOnce(long seed) {
-    Simulation sim = settled(seed, "a", "b", "c");
-    SimNode leader = sim.node(sim.agreedLeader().orElseThrow());
-    addForeign(sim, 100);
-    sim.runFor(Duration.ofSeconds(15));
-    leader.loop().slow(Duration.ofNanos(333_000));
-    sim.always(() -> assertThat(sim.leading()).containsExactly(leader.name()));
-    List<Result<Effect>> results = new ArrayList<>();
-    for (int i = 0; i < 1_500; i++) {
-      SimNode asked = sim.running().get(i % 3);
-      Change change = new Change.SetReadOnly(sim.running().get(i / 3 % 3).name(), i % 2 == 0);
-      var unused =
-          asked
-              .loop()
-              .workQueue()
-              .submit(
-                  Ticket.of(Lane.RING_CHANGES),
-                  () -> false,
-                  () -> {
-                    asked.loop().work(Duration.ofNanos(333_000));
-                    return asked.member().change(change, "", List.of(), "test");
-                  })
-              .thenAccept(results::add);
-    }
-    sim.runUntil(Duration.ofSeconds(4), "all are answered", () -> results.size() == 1_500);
-    assertThat(results).allMatch(result -> result.outcome() == Result.Outcome.DONE);
   }
 
   /** Somebody who flips a flag again and again, each time based on what was read. */

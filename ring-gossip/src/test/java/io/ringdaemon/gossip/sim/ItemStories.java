@@ -23,6 +23,7 @@ final class ItemStories {
           new Scenario("items-that-never-work", 3, ItemStories::neverWorking),
           new Scenario("item-that-crashes-its-workers", 3, ItemStories::crashing),
           new Scenario("items-outlast-crashes", 3, ItemStories::innocent),
+          new Scenario("host-stops-crashing", 3, ItemStories::hostRecovers),
           new Scenario("items-with-data", 3, ItemStories::withData));
 
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -142,6 +143,28 @@ final class ItemStories {
       victim.kill();
       sim.runUntil(SECOND, "all items run again", () -> pool.working().size() == 12);
     }
+  }
+
+  /** The workers of one host crash three times. Its next one is held back, but not for ever. */
+  private static void hostRecovers(Simulation sim, int count) {
+    SimPool pool = PoolStories.created(sim, count, true, 12);
+    pool.proves = true;
+    List<SimWorker> team = hire(pool, count, count - 1);
+    String host = Simulation.names(count).get(count - 1);
+    for (int i = 0; i < 3; i++) {
+      SimWorker victim = pool.hire("crashes-" + i, host, 100, 99);
+      sim.runFor(SECOND.multipliedBy(10));
+      victim.kill();
+      sim.runFor(SECOND.multipliedBy(2));
+    }
+    SimWorker heldBack = pool.hire("stays", host);
+    team.add(heldBack);
+    sim.runFor(MINUTE);
+    assertThat(seen(sim).crashingHosts()).containsExactly(host);
+    assertThat(heldBack.items()).isEmpty();
+
+    PoolStories.awaitHeldBackWorkers(sim, pool);
+    PoolStories.assertAtRest(pool, team, 12);
   }
 
   /**

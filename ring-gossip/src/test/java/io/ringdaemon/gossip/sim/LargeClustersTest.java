@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("large")
 @Execution(ExecutionMode.CONCURRENT)
 class LargeClustersTest {
-  /** CI takes one of them for each commit. */
+  /** A sample has one of them. */
   static List<Arguments> clusters() {
     List<Arguments> all = new ArrayList<>();
     all.add(Arguments.of(Scenarios.named("large-cluster"), 300));

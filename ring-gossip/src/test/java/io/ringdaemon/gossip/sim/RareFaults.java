@@ -1,5 +1,10 @@
 package io.ringdaemon.gossip.sim;
 
+import io.ringdaemon.command.Result;
+import io.ringdaemon.change.Effect;
+import io.ringdaemon.change.Change;
+import io.ringdaemon.time.internal.Ticket;
+import io.ringdaemon.time.internal.Lane;
 import static io.ringdaemon.gossip.sim.Scenarios.settledCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,10 +28,12 @@ final class RareFaults {
           new Scenario("large-ring-gossip-lost", 2, RareFaults::largeRingGossipLost),
           new Scenario("chaos-and-retention", 4, RareFaults::chaosAndRetention),
           new Scenario("auto-forget-bounded", 2, RareFaults::autoForgetBounded),
+          new Scenario("flood-of-changes", 3, RareFaults::floodOfChanges),
           new Scenario("foreign-instances-time-out", 3, RareFaults::foreignInstancesTimeOut));
 
   private static final int FOREIGN = 2_000;
   private static final int REMOVED = 300;
+  private static final int FLOOD = 1_500;
 
   private RareFaults() {}
 
@@ -121,6 +128,39 @@ final class RareFaults {
     }
     assertThat(before < count + ids.size()).isEqualTo(foreign);
     assertThat(writer.sees(living)).isTrue();
+  }
+
+  /**
+   * Tasks are as slow as in a process that has just started. Together the leader's requests take
+   * longer than it may stand still, so it must serve its timers between them.
+   */
+  private static void floodOfChanges(Simulation sim, int count) {
+    List<String> names = settledCluster(sim, count);
+    addForeign(sim, sim.node(names.get(0)), 100, Duration.ZERO);
+    sim.runFor(Duration.ofSeconds(15));
+    SimNode leader = sim.node(sim.agreedLeader().orElseThrow());
+    leader.loop().slow(Duration.ofNanos(333_000));
+    sim.always(() -> assertThat(sim.leading()).containsExactly(leader.name()));
+
+    List<Result<Effect>> results = new ArrayList<>();
+    for (int i = 0; i < FLOOD; i++) {
+      SimNode asked = sim.node(names.get(i % count));
+      Change change = new Change.SetReadOnly(names.get(i / count % count), i % 2 == 0);
+      var unused =
+          asked
+              .loop()
+              .workQueue()
+              .submit(
+                  Ticket.of(Lane.RING_CHANGES),
+                  () -> false,
+                  () -> {
+                    asked.loop().work(Duration.ofMillis(3));
+                    return asked.member().change(change, "", List.of(), "test");
+                  })
+              .thenAccept(results::add);
+    }
+    sim.runUntil(Duration.ofSeconds(4), "all are answered", () -> results.size() == FLOOD);
+    assertThat(results).allMatch(result -> result.outcome() == Result.Outcome.DONE);
   }
 
   /** That the heartbeats of another program end says nothing about the daemons. */

@@ -17,6 +17,7 @@ final class RestartStories {
           new Scenario("announced-restarts-in-pairs", 7, RestartStories::inPairs),
           new Scenario("announced-restart-of-all", 3, RestartStories::ofAll),
           new Scenario("restart-never-returns", 4, RestartStories::neverReturns),
+          new Scenario("restarted-leader-finds-the-lead-vacant", 3, RestartStories::leadIsVacant),
           new Scenario("stopped-before-it-registers", 3, RestartStories::stoppedEarly));
 
   private static final Duration GRACE = Duration.ofSeconds(30);
@@ -141,6 +142,29 @@ final class RestartStories {
     SimNode after = sim.start("after");
     after.member().listen(() -> assertThat(serving(after)).doesNotContain(gone));
     sim.runUntil(SOON, "a later node knows it", () -> after.sees(gone));
+  }
+
+  /**
+   * The leader crashes and returns. Its successor restarts while the others still keep the first on
+   * probation. The new process knows nothing of that and claims the lead, so nobody else may.
+   */
+  private static void leadIsVacant(Simulation sim, int count) {
+    sim.restartGrace = GRACE;
+    Scenarios.settledCluster(sim, count);
+    sim.runUntil(GRACE, "the lowest token leads", sim::converged);
+    sim.runFor(SOON);
+    String first = sim.agreedLeader().orElseThrow();
+    sim.node(first).kill();
+    sim.runUntil(SOON, "another leads", () -> !sim.leading().isEmpty());
+    String second = sim.leading().get(0);
+    sim.start(first);
+    sim.runUntil(SOON, "all know that it is back", sim::settled);
+    assertThat(sim.leading()).as("leaders during the probation").containsExactly(second);
+
+    sim.disk(first).slow(Duration.ofMillis(300)); // so a rival's claim would come first
+    sim.afterEachEvent(node -> assertThat(sim.leading()).isSubsetOf(first, second));
+    stop(sim, List.of(second));
+    sim.runUntil(SOON, first + " leads", () -> sim.leading().contains(first));
   }
 
   /** A daemon that is stopped right after its start doesn't leave the grace running. */

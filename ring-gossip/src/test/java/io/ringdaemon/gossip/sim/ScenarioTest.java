@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.Sample;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -36,26 +35,5 @@ class ScenarioTest {
 
   private static long checksum(Scenario scenario, long seed) {
     return ((RealMesh) scenario.run(seed, scenario.nodes()).network).checksum();
-  }
-
-  /** With this seed, stalls cost the lead twice within a minute. */
-  @Test
-  @Tag("slow")
-  void patientVotersHaveALeaderNearlyAlwaysAfterAnUnluckyMinute() {
-    Scenarios.named("patient-voters-stall").run(1_860_269_267L, 3);
-  }
-
-  /** With this seed, the next leader restarts two seconds after the first has returned. */
-  @Test
-  @Tag("slow")
-  void allNodesChooseARestartedLeaderWhenTheLeadIsVacant() {
-    Scenarios.named("real-mesh-restarts").run(2_145_487_124L, 7);
-  }
-
-  /** With this seed, a host still counts as crashing long after the storm. */
-  @Test
-  @Tag("slow")
-  void workersThatWereHeldBackGetTheirShare() {
-    Scenarios.named("store-pool-storm").run(1_959_738_914L, 3);
   }
 }

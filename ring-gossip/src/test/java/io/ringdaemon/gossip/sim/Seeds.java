@@ -20,7 +20,7 @@ public final class Seeds {
   /** For each scenario with up to {@link #SMALL} nodes. Larger clusters get fewer. */
   private static final long COUNT = Long.getLong("seeds", 200);
 
-  /** CI derives it from the commit, so that each commit tries other seeds. */
+  /** CI takes it from .ci/seed. */
   private static final long FIRST = Long.getLong("seeds.first", 0);
 
   private static final int SMALL = 10;
