@@ -4,7 +4,7 @@
 
   <groupId>io.ringdaemon</groupId>
   <artifactId>ring-daemon-parent</artifactId>
-  <version>0.9.0-SNAPSHOT</version>
+  <version>0.10.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>ring-daemon (all)</name>
   <description>Keeps a consistent hash ring by gossip and elects a leader</description>
@@ -60,13 +60,13 @@
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
     <!-- "mvn verify" runs the rules, a sample of the simulated scenarios, and the end-to-end test tagged "smoke".
          The profile "full" also runs tests tagged "slow" (real sockets, clocks and processes, large clusters), "mutations"
-         (bugs planted in the code, which the simulation must find) and, for a short time each, "fuzz" (damaged input). -->
+         (bugs planted in the code, which the simulation must find) and "fuzz" (damaged input). -->
     <excludedGroups>slow,mutations,fuzz</excludedGroups>
     <it.groups>smoke</it.groups>
     <it.excluded>release</it.excluded>
     <seeds>1</seeds> <!-- for each scenario -->
     <scenarios.step>40</scenarios.step> <!-- a sample has every 40th scenario -->
-    <sample>0</sample> <!-- which part of long lists of cases runs; empty: all (Sample.java) -->
+    <sample>committed</sample> <!-- .ci/seed chooses a part of long lists of cases; empty: all (Sample.java) -->
     <main.errorprone>-Xdiags:compact</main.errorprone> <!-- off: only the profile "full" runs ErrorProne, which doubles the time -->
     <test.errorprone>-Xdiags:compact</test.errorprone>
     <!-- What tests print is in target/surefire-reports. -->
@@ -481,6 +481,7 @@
               <seeds>${seeds}</seeds>
               <scenarios.step>${scenarios.step}</scenarios.step>
               <sample>${sample}</sample>
+              <excluded.tags>${excludedGroups}</excluded.tags>
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
               <project.root>${maven.multiModuleProjectDirectory}</project.root>
             </systemPropertyVariables>
@@ -504,6 +505,7 @@
             <runOrder>reversealphabetical</runOrder> <!-- so that UpgradeIT, by far the longest, begins early -->
             <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx512m -XX:+UseSerialGC ${test.jit} -XX:ReservedCodeCacheSize=128m</argLine>
             <systemPropertyVariables>
+              <sample>${sample}</sample>
               <project.root>${maven.multiModuleProjectDirectory}</project.root>
             </systemPropertyVariables>
           </configuration>
@@ -662,7 +664,6 @@
         <seeds>15</seeds>
         <scenarios.step>1</scenarios.step>
         <sample/>
-        <fuzz.seconds>3</fuzz.seconds> <!-- for each decoder -->
       </properties>
       <build>
         <plugins>
@@ -688,9 +689,6 @@
                   <excludedGroups>none</excludedGroups>
                   <!-- little memory, so that input which makes a decoder allocate too much is noticed -->
                   <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx128m -XX:+UseSerialGC</argLine>
-                  <systemPropertyVariables>
-                    <fuzz.seconds>${fuzz.seconds}</fuzz.seconds>
-                  </systemPropertyVariables>
                 </configuration>
               </execution>
             </executions>

@@ -26,7 +26,6 @@ READS = ["get", "get", "list", "list", "watch"]
 CONDITIONAL_WRITES = ["cas", "txn", "delete-cas", "release"]
 KEY_VERBS = [*READS, *CONDITIONAL_WRITES, "put", "put", "delete", "acquire", "acquire"]
 POOL_VERBS = ["set-items", "set-items", "add-items", "remove-items", "delete-pool"]
-REPEATED_BY_RELEASES = {"acquire", *POOL_VERBS}  # up to 759582ac, after a lost answer
 ITEMS = 4
 GROUP_SECONDS = 10  # clients move on to new keys and pools, because short histories keep the search small
 MEAN_PAUSE = 0.3
@@ -67,11 +66,10 @@ class History:
             return
         self._requests, self._name = [], f"{BALLAST}-history-{next(self._numbers)}"
         sessions = [self._insist("PUT", "/v1/session/create", '{"Checks": [], "NodeChecks": []}').body["ID"] for _ in range(3)]
-        left_out = REPEATED_BY_RELEASES if event == "upgrade" else set()
-        mixes = [[it for it in verbs if it not in left_out] for verbs in (KEY_VERBS, KEY_VERBS, POOL_VERBS) for _ in self._cluster.hosts]
+        mixes = [verbs for verbs in (KEY_VERBS, KEY_VERBS, POOL_VERBS) for _ in self._cluster.hosts]
         stopped = threading.Event()
         with ThreadPoolExecutor(len(mixes)) as threads:
-            clients = [threads.submit(self._run_client, number, verbs, sessions, stopped) for number, verbs in enumerate(mixes) if verbs]
+            clients = [threads.submit(self._run_client, number, verbs, sessions, stopped) for number, verbs in enumerate(mixes)]
             try:
                 yield
             finally:

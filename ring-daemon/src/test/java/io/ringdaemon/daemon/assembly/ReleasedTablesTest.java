@@ -38,6 +38,9 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>Commit 759582ac wrote {@code released/entries} and its snapshot in the same way, in etcd. The
  * jobs are entries beside a seal, and a paused pool has every setting.
+ *
+ * <p>Commit 8ff580ee wrote {@code released/crashes} in the same way, on a single host. Three
+ * workers of a pool have crashed there, and the fourth is held back.
  */
 @Tag("slow")
 final class ReleasedTablesTest {
@@ -133,6 +136,20 @@ final class ReleasedTablesTest {
       JsonNode saved = hosts.read("answers.json").required(POOL);
       eventually(() -> assertContains(POOL, hosts.ask("GET", POOL, 200), saved));
       assertTurnsAreKept(hosts);
+    }
+  }
+
+  @Test
+  void aHostWhoseWorkersKeepCrashingIsStillKnown() throws Exception {
+    try (ReleasedHosts hosts = new ReleasedHosts("crashes", folder)) {
+      hosts.start("one");
+      eventually(() -> assertThat(files("one", "*.hold")).isNotEmpty());
+      delete("one", "*.hold");
+
+      hosts.awaitSavedAnswers();
+      assertThat(hosts.ask("GET", "/api/v1/health", 200).toString())
+          .contains("The workers of the pool cameras on one keep crashing.");
+      assertThat(data("one")).isDirectoryNotContaining(SET_ASIDE);
     }
   }
 
