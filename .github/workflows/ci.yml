@@ -31,7 +31,7 @@ jobs:
       - run: |
           ln -s "$JAVA_HOME" /usr/lib/jvm/temurin-25
           git config --global --add safe.directory '*'
-          CI_BASE=${{ github.event.pull_request.base.sha || github.event.before }} .ci/run
+          .ci/run
 
   build:
     if: github.ref_type == 'tag'

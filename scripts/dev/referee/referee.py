@@ -29,6 +29,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="scripts/dev/referee/run", description=__doc__, allow_abbrev=False)
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 31), help="default: any")
     parser.add_argument("--minutes", type=float, default=30, help="after which no further event begins (30)")
+    parser.add_argument("--count", type=int, help="so many events at most; unlike --minutes, they are the same on every machine")
     parser.add_argument("--events", nargs="+", metavar="EVENT", help="only these, in this order")
     parser.add_argument("--without", nargs="+", metavar="EVENT", default=[], help="never these")
     parser.add_argument("--patience", type=int, default=1, help="of the voters (1, as for users); 4 suits a busy machine")
@@ -77,7 +78,8 @@ def main() -> None:
             cluster.set_up()
         cluster.start(draw_items(chance))
         deadline = time.monotonic() + 60 * options.minutes
-        for name in options.events or itertools.chain({FIRST_EVENT}.difference(options.without), events.draw(options.without)):
+        names = options.events or itertools.chain({FIRST_EVENT}.difference(options.without), events.draw(options.without))
+        for name in itertools.islice(names, options.count):
             if time.monotonic() > deadline:
                 break
             say(name)

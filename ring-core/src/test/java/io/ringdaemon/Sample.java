@@ -1,25 +1,48 @@
 package io.ringdaemon;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * A part of a long list of cases, chosen by the number in {@code -Dsample}. CI makes it from the
- * commit, so that other commits try other cases. Without a number, as in {@code scripts/test},
- * tests run all of them.
+ * A part of a long list of cases. With {@code -Dsample=committed}, as in {@code mvn verify} and CI,
+ * the number in .ci/seed chooses it. {@code -Dsample} can also be another number. If it is empty,
+ * as in {@code scripts/test}, tests run all cases.
  */
 public final class Sample {
   private static final int SEEDS_STEP = 4;
+  private static final String CHOICE = System.getProperty("sample", "");
 
   private Sample() {}
 
+  /** Whether no case is left out. */
+  public static boolean isWhole() {
+    return CHOICE.isEmpty();
+  }
+
+  /** The number in .ci/seed. */
+  public static long committedSeed() {
+    Path file = Path.of(System.getProperty("project.root", ".."), ".ci/seed");
+    try {
+      return Long.parseLong(Files.readString(file).strip());
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+
   /** Every {@code step}th case, and at least one; {@code shift} chooses others in the same run. */
   public static <T> List<T> of(List<T> cases, int step, int shift) {
-    Long sample = Long.getLong("sample");
+    if (isWhole()) {
+      return cases;
+    }
+    long seed = CHOICE.equals("committed") ? committedSeed() : Long.parseLong(CHOICE);
     int every = Math.min(step, cases.size());
     return IntStream.range(0, cases.size())
-        .filter(i -> sample == null || (sample + shift + i) % every == 0)
+        .filter(i -> (seed + shift + i) % every == 0)
         .mapToObj(cases::get)
         .toList();
   }

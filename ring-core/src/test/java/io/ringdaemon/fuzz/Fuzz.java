@@ -18,6 +18,7 @@ import java.util.function.Function;
 public final class Fuzz {
   private static final int MAX = 64 << 10;
   private static final int MAX_SHOWN = 2_000;
+  private static final int INPUTS = 20_000;
   private static final ThreadMXBean MEMORY = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   private final List<byte[]> samples;
@@ -36,17 +37,14 @@ public final class Fuzz {
     this.spare = spare;
   }
 
-  /**
-   * Runs for {@code fuzz.seconds}; {@code check} sees what was decoded, and may allocate freely.
-   */
+  /** {@code check} sees what was decoded, and may allocate freely. */
   public <T> void run(Function<byte[], T> decode, Consumer<T> check) {
     samples.forEach(sample -> check.accept(decode.apply(sample))); // also loads all classes
-    long seed = Long.getLong("fuzz.seed", System.nanoTime());
-    long end = System.nanoTime() + Long.getLong("fuzz.seconds", 5) * 1_000_000_000L;
     long inputs = 0;
     long valid = 0;
-    for (; System.nanoTime() < end; inputs++) {
-      byte[] input = input(new SplittableRandom(seed + inputs));
+    for (long seed : FuzzSeeds.of(INPUTS)) {
+      inputs++;
+      byte[] input = input(new SplittableRandom(seed));
       try {
         long before = MEMORY.getCurrentThreadAllocatedBytes();
         try {
@@ -59,10 +57,10 @@ public final class Fuzz {
         }
       } catch (RuntimeException | Error failure) {
         throw new AssertionError(
-            "repeat with -Dfuzz.seed=" + (seed + inputs) + "; input " + shown(input), failure);
+            "repeat with -Dfuzz.seed=" + seed + "; input " + shown(input), failure);
       }
     }
-    System.out.println("fuzz: " + inputs + " inputs, " + valid + " valid, seed " + seed);
+    System.out.println("fuzz: " + inputs + " inputs, " + valid + " valid");
   }
 
   private void requireLittle(byte[] input, long before) {

@@ -1,5 +1,5 @@
 /**
- * Random and altered input for whatever decodes bytes from the network. Tests with the tag {@code
- * fuzz} run {@code -Dfuzz.seconds=5} each; {@code -Dfuzz.seed} repeats a run.
+ * Random and altered input for whatever decodes bytes from the network. {@link
+ * io.ringdaemon.fuzz.FuzzSeeds} says how much of it a test tries.
  */
 package io.ringdaemon.fuzz;

@@ -9,6 +9,7 @@ import io.ringdaemon.daemon.disk.PeersFile;
 import io.ringdaemon.daemon.disk.TokensFile;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.setup.JoinToken;
+import io.ringdaemon.fuzz.FuzzSeeds;
 import io.ringdaemon.gossip.mesh.security.Protection;
 import io.ringdaemon.gossip.mesh.security.SecretFileException;
 import io.ringdaemon.gossip.mesh.security.SharedKeys;
@@ -33,12 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Files that somebody damaged: each is read, or refused with the expected kind of error that names
- * the file, and what was in it is kept. Runs {@code -Dfuzz.seconds=5} for each kind of file; {@code
- * -Dfuzz.seed} repeats a run.
+ * the file, and what was in it is kept.
  */
 @Tag("fuzz")
 class FileFuzzTest {
   private static final int MAX = 1 << 20;
+  private static final int INPUTS = 300;
   private static final List<String> WORDS =
       List.of(
           "",
@@ -73,14 +74,12 @@ class FileFuzzTest {
   /** Damages {@code sample} again and again; {@code expected} is how a file is refused. */
   private void fuzz(String sample, Class<? extends Exception> expected, Reader reader)
       throws Exception {
-    long seed = Long.getLong("fuzz.seed", System.nanoTime());
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("fuzz.seconds", 5));
     Path file = folder.resolve("damaged");
     List<Path> places =
         List.of(file, folder.resolve("damaged.corrupt"), folder.resolve("damaged.damaged"));
     byte[] whole = sample.getBytes(StandardCharsets.UTF_8);
-    for (long i = seed; System.nanoTime() < end; i++) {
-      byte[] input = damaged(whole, new SplittableRandom(i));
+    for (long seed : FuzzSeeds.of(INPUTS)) {
+      byte[] input = damaged(whole, new SplittableRandom(seed));
       Files.write(file, input);
       try {
         try {
@@ -96,7 +95,7 @@ class FileFuzzTest {
         Files.delete(kept);
       } catch (Exception | Error fault) {
         String text = new String(input, 0, Math.min(input.length, 2000), StandardCharsets.UTF_8);
-        throw new AssertionError("repeat with -Dfuzz.seed=" + i + "; input:\n" + text, fault);
+        throw new AssertionError("repeat with -Dfuzz.seed=" + seed + "; input:\n" + text, fault);
       }
     }
   }

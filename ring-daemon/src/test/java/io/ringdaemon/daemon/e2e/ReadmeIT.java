@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.Processes;
+import io.ringdaemon.Sample;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.Hosts;
@@ -192,7 +193,7 @@ class ReadmeIT {
 
   /** Each takes minutes, so a sample has only the README's own cluster. */
   static List<String> stores() {
-    return Long.getLong("sample") == null ? List.of("none", "etcd", "consul") : List.of("none");
+    return Sample.isWhole() ? List.of("none", "etcd", "consul") : List.of("none");
   }
 
   /** Starts it on its default port, and returns the option of local-cluster. */

@@ -127,10 +127,14 @@ class UpgradeIT {
     return HOSTS.stream().collect(Collectors.toMap(host -> host, host -> FreePorts.one()));
   }
 
+  /** A sample has only the newest release, from which most users upgrade. */
   static List<String> releases() throws IOException {
     String given = System.getProperty("released", "");
     List<String> commits = List.copyOf(additions().keySet());
-    return given.isEmpty() ? Sample.of(commits, commits.size(), 0) : List.of(given);
+    if (!given.isEmpty()) {
+      return List.of(given);
+    }
+    return Sample.isWhole() ? commits : List.of(commits.get(commits.size() - 1));
   }
 
   /** What each release has added, by commit, oldest first. */

@@ -113,15 +113,15 @@ final class HttpFuzz {
     return late.get(late.size() - 1);
   }
 
-  /** Tries the inputs of {@code seed} and the numbers after it; throws for the first that fails. */
-  void run(long seed, int cases) {
+  /** Tries the input of each seed; throws for the first that fails. */
+  void run(Iterable<Long> seeds) {
     List<Logger> loggers =
         List.of(
             Logger.getLogger(HttpConnection.class.getName()),
             Logger.getLogger(Router.class.getName()));
     loggers.forEach(logger -> logger.addHandler(listener));
     try {
-      for (long one = seed; one < seed + cases; one++) {
+      for (long one : seeds) {
         byte[] input = input(new SplittableRandom(one));
         try {
           check(input, new SplittableRandom(one));

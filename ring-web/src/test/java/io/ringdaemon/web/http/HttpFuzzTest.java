@@ -1,21 +1,16 @@
 package io.ringdaemon.web.http;
 
-import java.util.concurrent.TimeUnit;
+import io.ringdaemon.fuzz.FuzzSeeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code -Dfuzz.seconds=60} tries longer; the seed of a failure is in its message. */
 @Tag("fuzz")
 final class HttpFuzzTest {
-  private static final int CASES = 100;
+  private static final int INPUTS = 2_000;
 
   @Test
   void whateverComesIsAnsweredOrClosed() {
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("fuzz.seconds", 5));
-    HttpFuzz fuzz = new HttpFuzz();
-    long first = Long.getLong("fuzz.seed", System.currentTimeMillis());
-    for (long seed = first; System.nanoTime() < end; seed += CASES) {
-      fuzz.run(seed, CASES);
-    }
+    new HttpFuzz().run(FuzzSeeds.of(INPUTS));
   }
 }
