@@ -36,6 +36,10 @@ public final class Stalls implements AutoCloseable {
 
   /** Measures until it is closed. */
   public Stalls() {
+    if (System.getProperty("excluded.tags", "").contains("slow")) {
+      throw new IllegalStateException(
+          "No test of \"mvn verify\" may depend on the real clock. Give this one a clock that it controls, or tag it \"slow\".");
+    }
     delays.put(System.nanoTime(), 0L);
     probe.setDaemon(true);
     probe.start();

@@ -2,6 +2,7 @@ package io.ringdaemon;
 
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
+import io.ringdaemon.time.internal.WorkQueue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.PriorityQueue;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * passes only when the next task is a timer. While there is none, an answer from another thread is
  * waited for, however long that takes.
  */
-public final class SteppedLoop implements Loop {
+public final class SteppedLoop implements Loop, WorkQueue.Owner {
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
   private static final long POLL_MILLIS = 10;
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -34,12 +35,18 @@ public final class SteppedLoop implements Loop {
   private final PriorityQueue<Task> tasks = new PriorityQueue<>(); // guarded by this
   private final World world =
       new World(() -> START.plusNanos(nanoTime()), this, new SplittableRandom(1));
+  private final WorkQueue work = new WorkQueue(this);
   private long now;
   private long order;
   private volatile @Nullable Thread inside;
 
   public World world() {
     return world;
+  }
+
+  @Override
+  public WorkQueue workQueue() {
+    return work;
   }
 
   @Override
@@ -74,6 +81,17 @@ public final class SteppedLoop implements Loop {
   public void runFor(Duration duration) {
     long end = nanoTime() + duration.toNanos();
     until("time passes", () -> nanoTime() >= end);
+  }
+
+  /** Moves the time by exactly {@code duration}, and waits for no answer from another thread. */
+  public void advance(Duration duration) {
+    long end = nanoTime() + duration.toNanos();
+    after(duration, () -> {});
+    until("time passes", () -> !hasTaskBy(end));
+  }
+
+  private synchronized boolean hasTaskBy(long time) {
+    return !tasks.isEmpty() && tasks.element().at <= time;
   }
 
   /** Runs tasks until {@code condition} holds. Fails after half a minute of real time. */

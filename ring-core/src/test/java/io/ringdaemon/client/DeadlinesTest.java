@@ -9,10 +9,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The client's threads stop the work in time. WorkerTest has the rules that they follow. */
+@Tag("slow") // these threads keep real time
 @Timeout(120)
 @SuppressWarnings("try") // workers and candidates act in the background
 class DeadlinesTest {

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
  * A client whose connections break. The client has threads and sockets, so this test needs them,
  * too; it waits for events only, and never for a fixed time.
  */
+@Tag("slow") // its sockets have time limits of 600 ms and 2 s
 @Timeout(120)
 class RingClientTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -89,7 +90,6 @@ class RingClientTest {
 
   /** Pauses grow up to three seconds. */
   @Test
-  @Tag("slow")
   void aClientAsksEveryFewSecondsHoweverLongItsDaemonsFail() throws Exception {
     for (int round = 0; round < 8; round++) {
       Stalls.repeatIfStalled(
@@ -123,7 +123,6 @@ class RingClientTest {
 
   /** A response must begin within two seconds, but the daemon's signs of life are rarer. */
   @Test
-  @Tag("slow")
   void aClientStaysWithADaemonThatHasNoNews() throws Exception {
     Call call = follow(daemon, "v1", "a");
     call.socket().setSoTimeout(3_000);
@@ -184,7 +183,6 @@ class RingClientTest {
 
   /** Asking it takes two seconds. */
   @Test
-  @Tag("slow")
   void changesArriveWhileTheFirstDaemonHangs() throws Exception {
     follow(daemon, "v1", "a").hangUp();
     daemon.next("GET").hangUp();
@@ -206,7 +204,6 @@ class RingClientTest {
 
   /** It is asked every five seconds, when the other daemon sends something. */
   @Test
-  @Tag("slow")
   void theFirstDaemonIsAskedAgainAfterItDidNotAnswer() throws Exception {
     daemon.next("GET").hangUp();
     Call call = follow(second, "v1", "b");

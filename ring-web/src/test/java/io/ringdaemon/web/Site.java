@@ -12,11 +12,13 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** All routes over a fake service, asked without a socket. */
 public final class Site {
   public final FakeService service;
   public final Router router;
+  private Function<CompletableFuture<Response>, Response> waiting = CompletableFuture::join;
 
   public Site(FakeService service) {
     this(service, Accounts.NOT_NEEDED);
@@ -27,6 +29,12 @@ public final class Site {
     var metrics = new PrometheusMetrics();
     this.router =
         WebRoutes.of(service, metrics, CsrfGuard.anyHost(), new Gate(() -> accounts, metrics));
+  }
+
+  /** For features on a loop that the test must run until an answer is there. */
+  public Site waitingWith(Function<CompletableFuture<Response>, Response> waiting) {
+    this.waiting = waiting;
+    return this;
   }
 
   /** As a browser does. */
@@ -63,7 +71,7 @@ public final class Site {
   }
 
   public TextResponse ask(String method, String target, Map<String, String> headers, String body) {
-    return TextResponse.of(begin(method, target, headers, body).join());
+    return TextResponse.of(waiting.apply(begin(method, target, headers, body)));
   }
 
   public CompletableFuture<Response> begin(

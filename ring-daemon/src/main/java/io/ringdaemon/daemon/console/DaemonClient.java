@@ -84,7 +84,7 @@ public final class DaemonClient implements DaemonCaller, StandIns {
 
   /** Whatever the daemon answers there, as it is; larger than 64 MiB is cut. */
   public RawAnswer raw(String path) {
-    Duration limit = patience.change();
+    Duration limit = ticker.requestLimit(patience.change());
     Response response = send(new Call("GET", path, "*/*", "", false, connectLimit(limit), limit));
     return new RawAnswer(response.head().status(), response.body());
   }
@@ -169,11 +169,13 @@ public final class DaemonClient implements DaemonCaller, StandIns {
   }
 
   private Call request(String method, String path, String json, boolean once, Duration limit) {
-    return new Call(method, path, DaemonTransport.JSON, json, once, connectLimit(limit), limit);
+    Duration real = ticker.requestLimit(limit);
+    return new Call(method, path, DaemonTransport.JSON, json, once, connectLimit(real), real);
   }
 
   private Duration connectLimit(Duration limit) {
-    return limit.compareTo(patience.read()) < 0 ? limit : patience.read();
+    Duration read = ticker.requestLimit(patience.read());
+    return limit.compareTo(read) < 0 ? limit : read;
   }
 
   /** The call's timeout limits the whole request here, not only each read. */

@@ -5,8 +5,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * The clock of a command: it measures elapsed time and makes the pauses between requests. Tests
- * pass one whose pauses take no time. Sockets, child processes and the watchdog always keep real
- * time.
+ * pass one whose pauses take no time, or whose requests don't time out. Child processes and the
+ * watchdog always keep real time.
  */
 public interface Ticker {
   Ticker SYSTEM =
@@ -27,6 +27,11 @@ public interface Ticker {
 
   /** Waits for {@code time}. May return early, so callers with a deadline check it again. */
   void pause(Duration time);
+
+  /** The real time for which a request may wait, if its time limit is {@code limit}. */
+  default Duration requestLimit(Duration limit) {
+    return limit;
+  }
 
   /** The time since {@link #nanoTime} returned {@code began}. */
   default Duration since(long began) {

@@ -100,7 +100,7 @@ final class OpenApiTest {
           .with(pools)
           .with(elections)
           .with(targets);
-  private final Site site = new Site(service);
+  private final Site site = NODE.site(service);
   private final JsonNode document = JSON.readTree(site.get("/api/v1/openapi.json").body());
 
   @BeforeAll

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +114,7 @@ class JobCommandTest {
   }
 
   @Test
+  @Tag("slow") // a service must start within two seconds of real time
   void aServiceThatFailsIsRequestedAgainAfterLongerAndLongerPauses() {
     daemon.forget(JOB + "begin").answer(JOB + "renew", 200, GRANTED).answer(JOB + "end", 204, "");
     daemon
@@ -128,6 +130,7 @@ class JobCommandTest {
   }
 
   @Test
+  @Tag("slow") // a service must start within two seconds of real time
   void aServiceThatIsRefusedIsGivenBackAndRequestedAgain() {
     daemon
         .answer(JOB + "begin", 200, GRANTED)

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real commands, and a daemon that grants leases as the test says. */
+@Tag("slow") // the watchdog keeps real time
 @Timeout(60)
 class LeadCommandTest {
   private static final String LEADER = "/api/v1/rings/default/leader";
@@ -157,7 +158,6 @@ class LeadCommandTest {
 
   /** Without renewals it would be ended after 1.2 s each time, and never get to its end. */
   @Test
-  @Tag("slow")
   void aCommandWhoseLeaseIsRenewedRunsToItsEnd() {
     daemon.answer(ASK, 200, granted(7));
 

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.daemon.console.PatientTicker;
 import io.ringdaemon.daemon.console.Ticker;
 import io.ringdaemon.daemon.local.JvmLog;
 import java.io.ByteArrayInputStream;
@@ -11,7 +12,13 @@ import picocli.CommandLine;
 
 /** What a command printed and how it ended. */
 public record Outcome(int code, String out, String err) {
+  /** Its requests don't time out while the machine stands still. */
   public static Outcome of(String... args) {
+    return of(new PatientTicker(), args);
+  }
+
+  /** Its requests have the time limits of users. */
+  public static Outcome inRealTime(String... args) {
     return of(Ticker.SYSTEM, args);
   }
 

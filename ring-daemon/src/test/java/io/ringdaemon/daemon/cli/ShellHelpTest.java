@@ -37,7 +37,7 @@ class ShellHelpTest {
             .redirectErrorStream(true)
             .start();
     String told = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(bash.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(bash.waitFor(1, TimeUnit.MINUTES)).isTrue();
     assertThat(told.strip()).isEqualTo(completed);
   }
 

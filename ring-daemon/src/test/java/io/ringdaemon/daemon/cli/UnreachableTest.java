@@ -148,6 +148,6 @@ class UnreachableTest {
         Stream.concat(command.stream(), Stream.of("--url=" + url)).toArray(String[]::new);
 
     Stalls.repeatIfStalled(
-        Duration.ofSeconds(1), () -> assertThat(Outcome.of(words)).isEqualTo(expected));
+        Duration.ofSeconds(1), () -> assertThat(Outcome.inRealTime(words)).isEqualTo(expected));
   }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +128,7 @@ class DaemonConnectionTest {
   }
 
   @Test
+  @Tag("slow")
   void aConnectionIsUsedAgain() {
     String empty = HEAD.replace("200 OK", "204 No Content") + "\r\n";
     // It is kept for some seconds only, which a busy machine can miss.

@@ -8,7 +8,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,14 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** Answers as a daemon does, with what a test told it; everything else is not found. */
 public final class FakeDaemon implements AutoCloseable {
   private record Canned(int status, Supplier<String> body) {}
-
-  private static final AtomicBoolean COLD = new AtomicBoolean(true);
 
   private final HttpServer server;
   private final Map<String, Queue<Canned>> answers = new HashMap<>();
@@ -45,11 +41,6 @@ public final class FakeDaemon implements AutoCloseable {
     server.createContext("/", this::handle);
     server.start();
     answer("GET /version", 200, "{\"version\":\"0.1.0\"}");
-    if (COLD.getAndSet(false)) {
-      // On a busy machine, loading the classes of both sides takes longer than a command waits.
-      client().get("/version", Duration.ofMinutes(1));
-      requests.clear();
-    }
   }
 
   /**
@@ -86,7 +77,7 @@ public final class FakeDaemon implements AutoCloseable {
   }
 
   public DaemonClient client() {
-    return client(Ticker.SYSTEM);
+    return client(new PatientTicker());
   }
 
   public DaemonClient client(Ticker ticker) {

@@ -116,7 +116,7 @@ class HttpsCommandTest {
     return Stalls.callAgainIfStalled(
         Duration.ofMillis(500),
         () -> {
-          Outcome outcome = Outcome.of(words);
+          Outcome outcome = Outcome.inRealTime(words);
           assertThat(outcome.err()).doesNotContain("No answer from");
           return outcome;
         });

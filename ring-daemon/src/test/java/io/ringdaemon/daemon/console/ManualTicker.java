@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Stands still until the command or the test pauses, and a pause takes no real time. */
-public final class ManualTicker implements Ticker {
+public final class ManualTicker extends PatientTicker {
   private final AtomicLong nanos = new AtomicLong();
 
   @Override

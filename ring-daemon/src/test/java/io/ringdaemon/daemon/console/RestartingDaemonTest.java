@@ -78,12 +78,7 @@ class RestartingDaemonTest {
   @Test
   void aDaemonThatKeepsStartingIsReported() {
     daemon.answer("GET /api/v1/rings", 503, LOADING);
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThat(run("rings", "300ms"))
-                    .isEqualTo(new Outcome(1, "", "ring-daemon: Starting up.\n")));
+    assertThat(run("rings", "300ms")).isEqualTo(new Outcome(1, "", "ring-daemon: Starting up.\n"));
   }
 
   @Test

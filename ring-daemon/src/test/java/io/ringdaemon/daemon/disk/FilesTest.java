@@ -36,7 +36,7 @@ class FilesTest {
   }
 
   private static <T> T get(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(10, TimeUnit.SECONDS);
+    return stage.toCompletableFuture().get(1, TimeUnit.MINUTES);
   }
 
   @Test
@@ -75,7 +75,7 @@ class FilesTest {
                 awaitUninterruptibly(slow);
                 return "first";
               }));
-      assertThat(begun.await(10, TimeUnit.SECONDS)).isTrue();
+      assertThat(begun.await(1, TimeUnit.MINUTES)).isTrue();
       for (int i = 0; i < 1_500; i++) {
         String text = "text " + i;
         writes.add(

@@ -69,6 +69,7 @@ class ValueFileTest {
           file.save(() -> table(2));
         });
     Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
         .until(() -> file.load(MAX_AGE, 100).filter(it -> it.value().equals(table(2))).isPresent());
   }
 
@@ -96,6 +97,7 @@ class ValueFileTest {
             loop)
         .join();
     Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
         .until(() -> file.load(MAX_AGE, 100).filter(it -> it.value().equals(table(2))).isPresent());
   }
 
@@ -103,10 +105,10 @@ class ValueFileTest {
   void aFailureIsReportedUntilAWriteSucceeds() throws IOException {
     Files.createDirectory(path);
     loop.execute(() -> file.save(() -> table(1)));
-    Awaitility.await().until(() -> file.failure().isPresent());
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> file.failure().isPresent());
     Files.delete(path);
     loop.execute(() -> file.save(() -> table(2)));
-    Awaitility.await().until(() -> file.failure().isEmpty());
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> file.failure().isEmpty());
   }
 
   @Test

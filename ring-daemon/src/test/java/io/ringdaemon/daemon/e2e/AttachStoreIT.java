@@ -32,7 +32,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ring-daemon attach --store} on real stores. scripts/dev/interop/run does it beside Cortex. */
+/**
+ * {@code ring-daemon attach --store} on real stores. scripts/dev/interop/run does it beside Cortex.
+ */
 @Tag("slow")
 class AttachStoreIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);

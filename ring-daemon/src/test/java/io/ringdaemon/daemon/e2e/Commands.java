@@ -29,7 +29,7 @@ final class Commands {
 
   static String run(DaemonProcess node, String line) {
     String[] words = words(line + " --url=http://127.0.0.1:" + node.httpPort);
-    Outcome outcome = assertTimeoutPreemptively(SOON, () -> Outcome.of(words), line);
+    Outcome outcome = assertTimeoutPreemptively(SOON, () -> Outcome.inRealTime(words), line);
     return outcome.code() + " " + outcome.err() + outcome.out();
   }
 
@@ -57,7 +57,8 @@ final class Commands {
     int httpPort = FreePorts.one();
     String token =
         options.contains("--join")
-            ? Outcome.of("init", "--print-token", "--dir=" + cluster.nodes.get(0).dataDir).out()
+            ? Outcome.inRealTime("init", "--print-token", "--dir=" + cluster.nodes.get(0).dataDir)
+                .out()
             : "";
     String line =
         "init --dir=%s --node-name=%s --address=127.0.0.1:%d --http-port=%d %s"

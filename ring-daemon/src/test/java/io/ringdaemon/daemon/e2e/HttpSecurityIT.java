@@ -32,7 +32,7 @@ class HttpSecurityIT {
   }
 
   private static Ran run(String... words) {
-    Outcome outcome = Outcome.of(words);
+    Outcome outcome = Outcome.inRealTime(words);
     return new Ran(outcome.code(), outcome.err() + outcome.out());
   }
 

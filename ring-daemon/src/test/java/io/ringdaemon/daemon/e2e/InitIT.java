@@ -96,7 +96,7 @@ class InitIT {
     if (!account.isEmpty()) {
       args.add(1, "--token-file=" + dir(host).resolve(account + ".token"));
     }
-    return Outcome.of(args.toArray(String[]::new));
+    return Outcome.inRealTime(args.toArray(String[]::new));
   }
 
   private void await(Callable<Boolean> condition) {

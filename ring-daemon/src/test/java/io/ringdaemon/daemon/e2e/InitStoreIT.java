@@ -92,7 +92,7 @@ class InitStoreIT {
     List<String> args = new ArrayList<>(List.of(command));
     args.add("--url=" + url(host));
     args.add("--token-file=" + dir(host).resolve("operator.token"));
-    return Outcome.of(args.toArray(String[]::new));
+    return Outcome.inRealTime(args.toArray(String[]::new));
   }
 
   private String put(int host, String path) throws Exception {

@@ -215,7 +215,8 @@ class LargeRingProxiesIT {
 
   private String filled(String template) {
     String text =
-        Outcome.of("ring", "default", "--url=" + daemon.url(), "--template=" + template).out();
+        Outcome.inRealTime("ring", "default", "--url=" + daemon.url(), "--template=" + template)
+            .out();
     assertThat(text.lines().filter(line -> line.contains("server "))).hasSize(owners.size());
     return text;
   }

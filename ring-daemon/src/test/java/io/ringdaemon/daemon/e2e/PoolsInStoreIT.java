@@ -53,7 +53,7 @@ class PoolsInStoreIT {
   }
 
   private static Outcome setList(DaemonProcess node, String option) {
-    return Outcome.of("pool", "cameras", option, "--url=http://127.0.0.1:" + node.httpPort);
+    return Outcome.inRealTime("pool", "cameras", option, "--url=http://127.0.0.1:" + node.httpPort);
   }
 
   private static boolean hasList(DaemonProcess node) throws InterruptedException {
@@ -99,7 +99,7 @@ class PoolsInStoreIT {
       cluster.await(
           SOON,
           "migrate refuses",
-          () -> Outcome.of("migrate", from, "--to=" + kind + "://" + store.address()).err(),
+          () -> Outcome.inRealTime("migrate", from, "--to=" + kind + "://" + store.address()).err(),
           it -> it.contains("can't be moved: cameras"));
 
       second.terminate();

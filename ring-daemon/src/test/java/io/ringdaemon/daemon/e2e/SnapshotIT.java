@@ -104,7 +104,7 @@ class SnapshotIT {
     /** Asks a daemon that doesn't lead, so that everything travels between the hosts. */
     Outcome attempt(String action, Path file) {
       DaemonProcess follower = cluster.others(cluster.leader()).get(0);
-      return Outcome.of(
+      return Outcome.inRealTime(
           "snapshot",
           action,
           file.toString(),

@@ -79,7 +79,6 @@ class ThreeDaemonsIT {
   }
 
   @Test
-  @Tag("smoke")
   void aKilledLeaderIsReplacedForgottenStaysGoneAndComesBackWithItsTokens() throws Exception {
     DaemonProcess old = cluster.lastingLeader(MOVE);
     List<DaemonProcess> others = cluster.others(old);

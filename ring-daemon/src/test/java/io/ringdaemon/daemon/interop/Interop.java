@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
 /**
- * {@code scripts/dev/interop/run}: rings shared with Cortex and dskit in real stores, and compared with
- * what the reference library computes. A line a check; exit code 0 only if every one was made and
- * held.
+ * {@code scripts/dev/interop/run}: rings shared with Cortex and dskit in real stores, and compared
+ * with what the reference library computes. A line a check; exit code 0 only if every one was made
+ * and held.
  *
  * <p>The stores take turns in all but their heartbeats, which go on behind the others' checks.
  */

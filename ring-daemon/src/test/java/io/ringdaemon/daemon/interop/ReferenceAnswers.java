@@ -36,8 +36,8 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What dskit computes over a value in a store (scripts/dev/interop/checker), against what we compute
- * over the same bytes, and against what a daemon answers that reads them from that store.
+ * What dskit computes over a value in a store (scripts/dev/interop/checker), against what we
+ * compute over the same bytes, and against what a daemon answers that reads them from that store.
  *
  * @param options how both are to read the ring
  * @param value what both read

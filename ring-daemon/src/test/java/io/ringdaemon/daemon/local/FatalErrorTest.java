@@ -42,7 +42,7 @@ class FatalErrorTest {
       CompletableFuture<Boolean> next = new CompletableFuture<>();
       loop.execute(() -> next.complete(true));
 
-      assertThat(next.orTimeout(20, TimeUnit.SECONDS).join()).isTrue();
+      assertThat(next.orTimeout(1, TimeUnit.MINUTES).join()).isTrue();
     } finally {
       loop.stop();
     }

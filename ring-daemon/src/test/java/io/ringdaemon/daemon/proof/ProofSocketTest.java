@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -64,7 +65,7 @@ class ProofSocketTest {
       left.write(ByteBuffer.allocate(1));
       assertThat(read(left)).isEmpty();
     }
-    await().until(() -> !proved.isEmpty());
+    await().atMost(Duration.ofMinutes(1)).until(() -> !proved.isEmpty());
     assertThat(proved).containsExactly("second incarnation");
   }
 

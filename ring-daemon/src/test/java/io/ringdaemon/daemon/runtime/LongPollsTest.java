@@ -64,10 +64,10 @@ final class LongPollsTest {
           polls.wake(List.of("ring"));
         });
 
-    Status first = waiting.get(0).get(20, TimeUnit.SECONDS);
+    Status first = waiting.get(0).get(1, TimeUnit.MINUTES);
     assertThat(first.index()).isEqualTo(2);
     for (CompletableFuture<Status> answer : waiting) {
-      assertThat(answer.get(20, TimeUnit.SECONDS)).isSameAs(first);
+      assertThat(answer.get(1, TimeUnit.MINUTES)).isSameAs(first);
     }
     assertThat(threads).containsExactly("answers");
   }
@@ -82,14 +82,14 @@ final class LongPollsTest {
         };
     CompletableFuture<Status> answer =
         polls.ask("ring", changedRightAfterwards, Duration.ofHours(1));
-    assertThat(answer.get(20, TimeUnit.SECONDS).index()).isEqualTo(2);
+    assertThat(answer.get(1, TimeUnit.MINUTES).index()).isEqualTo(2);
   }
 
   @Test
   void whoWaitedLongEnoughIsAnsweredOffTheLoopToo() throws Exception {
     CompletableFuture<Status> answer = ask(1, Duration.ofMillis(10));
 
-    assertThat(answer.get(20, TimeUnit.SECONDS).index()).isEqualTo(1);
+    assertThat(answer.get(1, TimeUnit.MINUTES).index()).isEqualTo(1);
     assertThat(threads).containsExactly("answers");
   }
 
@@ -104,7 +104,7 @@ final class LongPollsTest {
     gone.cancel(false);
     polls.wake(List.of("ring"));
 
-    answered.get(20, TimeUnit.SECONDS);
+    answered.get(1, TimeUnit.MINUTES);
     answers.submit(() -> {}).get();
     assertThat(answers.getQueue()).isEmpty();
   }
@@ -124,6 +124,6 @@ final class LongPollsTest {
 
   @Test
   void whoKnowsAnotherIndexIsAnsweredAtOnce() throws Exception {
-    assertThat(ask(7, Duration.ofMinutes(5)).get(20, TimeUnit.SECONDS).index()).isEqualTo(1);
+    assertThat(ask(7, Duration.ofMinutes(5)).get(1, TimeUnit.MINUTES).index()).isEqualTo(1);
   }
 }

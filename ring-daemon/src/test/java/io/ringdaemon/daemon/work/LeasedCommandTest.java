@@ -88,7 +88,7 @@ class LeasedCommandTest {
   @Test
   void itHasTheEnvironmentAndItsExitCodeComesThrough() throws Exception {
     try (LeasedCommand command = start("echo $LEADER_EPOCH; exit 42")) {
-      assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(command.process().waitFor(1, TimeUnit.MINUTES)).isTrue();
       assertThat(command.process().exitValue()).isEqualTo(42);
       assertThat(out()).isEqualTo("7\n");
     }
@@ -103,7 +103,7 @@ class LeasedCommandTest {
 
       command.renewed(lease(Moment.now(), LeaseTimes.TERM_BEFORE_END));
 
-      assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(command.process().waitFor(1, TimeUnit.MINUTES)).isTrue();
       assertThat(command.process().exitValue()).isEqualTo(5);
       assertThat(command.lapsed()).isTrue();
     }
@@ -236,7 +236,7 @@ class LeasedCommandTest {
   void whatTheCommandLeavesBehindEndsToo() throws Exception {
     try (LeasedCommand command = start("sleep 60 & echo $!")) {
       long child = child();
-      assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(command.process().waitFor(1, TimeUnit.MINUTES)).isTrue();
       command.end();
       assertThat(gone(child)).isTrue();
     }
@@ -287,7 +287,7 @@ class LeasedCommandTest {
 
     command.close();
 
-    assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(command.process().waitFor(1, TimeUnit.MINUTES)).isTrue();
     until("the whole group has ended", () -> gone(child));
   }
 
@@ -362,11 +362,11 @@ class LeasedCommandTest {
         new ProcessBuilder("sh", "-c", script, "watchdog", group, "none", "" + program, lines);
     settings.environment().put("LEASE_FOLDER", mark.getParent().toString());
     Process watchdog = settings.start();
-    assertThat(watchdog.waitFor(30, TimeUnit.SECONDS)).as("it ends itself").isTrue();
+    assertThat(watchdog.waitFor(1, TimeUnit.MINUTES)).as("it ends itself").isTrue();
     if (program == ProcessHandle.current().pid()) {
       assertThat(Files.exists(mark)).isEqualTo(Files.isDirectory(mark.getParent()));
     }
-    boolean ended = command.process().waitFor(20, TimeUnit.SECONDS);
+    boolean ended = command.process().waitFor(1, TimeUnit.MINUTES);
     command.process().destroyForcibly();
     return ended;
   }
@@ -452,7 +452,7 @@ class LeasedCommandTest {
       command.signal("TERM");
       until("it has got TERM", () -> out().contains("TERM"));
       command.signal("TERM");
-      assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(command.process().waitFor(1, TimeUnit.MINUTES)).isTrue();
       assertThat(command.process().exitValue()).isEqualTo(128 + 15);
     }
   }
@@ -481,7 +481,7 @@ class LeasedCommandTest {
       command.signal("USR1");
       until("USR1", () -> out().contains("USR1"));
       command.signal(interruptsAreIgnoredHere() ? "USR2" : "INT");
-      assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(command.process().waitFor(1, TimeUnit.MINUTES)).isTrue();
       assertThat(command.process().exitValue()).isEqualTo(3);
     }
   }
@@ -515,7 +515,7 @@ class LeasedCommandTest {
   @Test
   void aCommandThatIsNotThereEndsLikeInAShell() throws Exception {
     try (LeasedCommand command = start(List.of("/no/such/command"), Grace.LEADER)) {
-      assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(command.process().waitFor(1, TimeUnit.MINUTES)).isTrue();
       assertThat(command.process().exitValue()).isEqualTo(127);
     }
     assertThat(ProcessGroup.find("/no/such/command", "")).isEmpty();

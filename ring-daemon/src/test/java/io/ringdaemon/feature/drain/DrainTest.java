@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 public class DrainTest {
@@ -33,14 +32,14 @@ public class DrainTest {
   @Test
   void theLastHostIsDrainedWithWarnings() {
     try (LoneNode node = new LoneNode()) {
-      Site site = new Site(new FakeService().with(feature(node)));
+      Site site = node.site(new FakeService().with(feature(node)));
       assertThat(site.ask("PUT", "/api/v1/drain", Map.of(), "").body())
           .contains("disk full", "No other instance");
-      Awaitility.await().until(() -> node.member.ring().liveOwners(0).isEmpty());
+      node.runUntil("it is drained", () -> node.member.ring().liveOwners(0).isEmpty());
       site.service.with(node.member.ring());
       assertThat(site.get("/api/v1/health").body()).contains("Drained for maintenance: self.");
       site.delete("/api/v1/drain");
-      Awaitility.await().until(() -> !node.member.ring().liveOwners(0).isEmpty());
+      node.runUntil("it serves again", () -> !node.member.ring().liveOwners(0).isEmpty());
     }
   }
 
@@ -62,7 +61,7 @@ public class DrainTest {
                     ? CompletableFuture.failedFuture(new IOException("disk full"))
                     : CompletableFuture.completedFuture(null);
               });
-      Site site = new Site(new FakeService().with(drain));
+      Site site = node.site(new FakeService().with(drain));
       site.ask("PUT", "/api/v1/drain", Map.of(), "");
       assertThat(site.ask("PUT", "/api/v1/drain", Map.of(), "").body()).doesNotContain("disk full");
       site.delete("/api/v1/drain");

@@ -51,7 +51,7 @@ public class ElectionsTest {
   @BeforeEach
   void start(@TempDir Path folder) {
     site =
-        new Site(new FakeService().with(Views.ring("default", 3, "")).with(feature(node, folder)));
+        node.site(new FakeService().with(Views.ring("default", 3, "")).with(feature(node, folder)));
   }
 
   @AfterEach
@@ -73,6 +73,7 @@ public class ElectionsTest {
   @Test
   @Tag("slow")
   void oneCandidateLeadsUntilItLeavesFailsOrIsNoLongerEligible() throws Exception {
+    node.runByItself();
     assertThat(candidate("billing", "x").find()).isEmpty();
     CompletableFuture<Void> fail = new CompletableFuture<>();
     AtomicBoolean eligible = new AtomicBoolean();
@@ -134,6 +135,7 @@ public class ElectionsTest {
   @Test
   @Tag("slow")
   void aTaskThatKeepsReturningAtOnceIsReportedByDaemonAndLibrary() throws Exception {
+    node.runByItself();
     List<String> logged = new CopyOnWriteArrayList<>();
     Candidate candidate =
         candidate("billing", "first").log((level, text) -> logged.add(text)).start(term -> {});
@@ -150,6 +152,7 @@ public class ElectionsTest {
   @Test
   @Tag("slow")
   void aCandidateWithoutATaskKeepsTheLeadForItsStopTime() throws Exception {
+    node.runByItself();
     Duration stopTime = Duration.ofSeconds(2);
     try (Candidate first = candidate("billing", "first").stopTime(stopTime).start()) {
       SOON.until(first::held);

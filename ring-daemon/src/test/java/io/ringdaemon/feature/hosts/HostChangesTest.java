@@ -59,7 +59,7 @@ public class HostChangesTest {
   @Test
   void aVoterCannotRetireAndARefusedReloadSaysWhy() {
     try (LoneNode node = new LoneNode()) {
-      Site site = new Site(new FakeService().with(feature(node, "self:1", "not YAML")));
+      Site site = node.site(new FakeService().with(feature(node, "self:1", "not YAML")));
       assertThat(site.postJson("/api/v1/retire", "").body()).contains("409", "is a voter");
       assertThat(site.postJson("/api/v1/rings/default/voters/reload", "").body())
           .contains("409", "not YAML");
@@ -80,7 +80,7 @@ public class HostChangesTest {
   @Tag("slow")
   void aMalformedChangeIsRefusedWithItsCause(String body, String cause) {
     try (LoneNode node = new LoneNode()) {
-      Site site = new Site(new FakeService().with(feature(node)));
+      Site site = node.site(new FakeService().with(feature(node)));
       assertThat(site.postJson("/api/v1/rings/default/voters", body).body()).contains("400", cause);
     }
   }

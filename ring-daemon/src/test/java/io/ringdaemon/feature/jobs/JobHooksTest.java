@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,11 +30,12 @@ class JobHooksTest {
   private static final String JOB = "/api/v1/jobs/nightly";
   private static final long MINUTE = 60_000;
   private static final Duration SOON = Duration.ofMinutes(1);
-  private static final LoneNode NODE = new LoneNode();
 
-  @AfterAll
-  static void stop() {
-    NODE.close();
+  private final LoneNode node = new LoneNode();
+
+  @AfterEach
+  void stop() {
+    node.close();
   }
 
   @ParameterizedTest
@@ -75,8 +76,8 @@ class JobHooksTest {
     }
     var ring =
         new JobRing(
-            NODE.member,
-            NODE.store,
+            node.member,
+            node.store,
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
@@ -96,7 +97,8 @@ class JobHooksTest {
     Path log = Files.createFile(folder.resolve("log"));
     HookConfig note = hook("echo $JOB_EVENT $JOB_NAME $JOB_HOST $JOB_EXIT_CODE >> " + log);
     var config = new JobsConfig(List.of(hook("exit 9"), note), List.of(), List.of(note));
-    Site site = new Site(new FakeService().with(JobsTest.feature(NODE, config)));
+    Site site = node.site(new FakeService().with(JobsTest.feature(node, config)));
+    node.runByItself();
 
     site.postJson(JOB + "/begin?every=1h", "");
     site.postJson(JOB + "/end?exit_code=3", "");
@@ -113,10 +115,10 @@ class JobHooksTest {
   @Test
   @Tag("slow")
   void everyKindOfEventArrivesInEveryChatAndItsReasonMentionsNobody() {
-    try (ChatServices chats = new ChatServices();
-        LoneNode node = new LoneNode()) {
+    try (ChatServices chats = new ChatServices()) {
       var config = new JobsConfig(chats.hooks(), chats.hooks(), chats.hooks());
-      Site site = new Site(new FakeService().with(JobsTest.feature(node, config)));
+      Site site = node.site(new FakeService().with(JobsTest.feature(node, config)));
+      node.runByItself();
 
       post(site, JOB + "/begin?every=1h");
       post(site, JOB + "/end?exit_code=3&reason=" + PercentEncoding.encode(ChatServices.MENTIONS));

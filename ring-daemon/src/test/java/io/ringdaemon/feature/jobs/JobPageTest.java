@@ -21,7 +21,7 @@ class JobPageTest {
   private static final String PAGE = "/jobs?job=ring";
 
   private final LoneNode node = new LoneNode();
-  private final Site site = new Site(new FakeService().with(JobsTest.feature(node)));
+  private final Site site = node.site(new FakeService().with(JobsTest.feature(node)));
 
   @AfterEach
   void close() {

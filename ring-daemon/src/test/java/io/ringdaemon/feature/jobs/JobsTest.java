@@ -78,7 +78,7 @@ public class JobsTest {
   @Test
   void failuresAppearOnThePageInTheHealthAndInMetrics() {
     try (LoneNode node = new LoneNode()) {
-      Site site = new Site(new FakeService().with(feature(node)));
+      Site site = node.site(new FakeService().with(feature(node)));
       for (String more : List.of("", "&now")) {
         assertThat(site.postJson(JOB + "/begin?every=1d" + more, "").status()).isEqualTo(200);
         assertThat(site.postJson(JOB + "/begin?every=24h", "").status()).isEqualTo(409);
@@ -101,7 +101,7 @@ public class JobsTest {
   @Test
   void aLineThatSharesItsNameIsRefusedWithTheReasonAndIsAWarning() {
     try (LoneNode node = new LoneNode()) {
-      Site site = new Site(new FakeService().with(feature(node)));
+      Site site = node.site(new FakeService().with(feature(node)));
       site.postJson(JOB + "/begin?every=1h", "");
       assertThat(site.postJson(JOB + "/begin?every=24h", "").body())
           .containsPattern("\"skipped\": ?true")
@@ -116,7 +116,7 @@ public class JobsTest {
   @Test
   void standardErrorHasItsOwnRouteAndIsNotInTheSharedValue() {
     try (LoneNode node = new LoneNode()) {
-      Site site = new Site(new FakeService().with(feature(node)));
+      Site site = node.site(new FakeService().with(feature(node)));
       site.postJson(JOB + "/begin?every=1h", "");
       site.postJson(JOB + "/end?exit_code=1&stderr=hush", "");
       Job job = node.create(() -> node.store.get(JobMember.key(node.member))).job("nightly");
@@ -130,11 +130,9 @@ public class JobsTest {
   @Tag("slow")
   void theNumberOfNamesIsLimited() {
     try (LoneNode node = new LoneNode()) {
-      Site site = new Site(new FakeService().with(feature(node)));
+      Site site = node.site(new FakeService().with(feature(node)));
       site.postJson(JOB + 0 + "/begin?every=1h", "");
-      node.create(() -> node.store.cas(JobMember.key(node.member), JobsTest::filled))
-          .toCompletableFuture()
-          .join();
+      node.await(node.create(() -> node.store.cas(JobMember.key(node.member), JobsTest::filled)));
       assertThat(site.postJson(JOB + 9_999 + "/begin?every=1h", "").status()).isEqualTo(200);
       assertThat(site.postJson(JOB + "/begin?every=1h", "").status()).isEqualTo(422);
       site.delete(JOB + 0);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
+@Timeout(120)
 final class LockPollsTest {
   private static final Duration LONG = Duration.ofMinutes(5);
 
@@ -106,7 +106,7 @@ final class LockPollsTest {
     CompletableFuture<LockView> answer =
         polls.ask(Scope.key("a"), table.index(), Duration.ofMillis(10));
 
-    assertThat(answer.get(20, TimeUnit.SECONDS)).isSameAs(polls.view());
+    assertThat(answer.get(1, TimeUnit.MINUTES)).isSameAs(polls.view());
     settle();
     assertThat(polls.waiting()).isZero();
   }

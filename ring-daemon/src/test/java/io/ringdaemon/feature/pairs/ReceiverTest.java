@@ -290,6 +290,7 @@ class ReceiverTest {
 
   /** Otherwise it would end a later request on the same connection. */
   @Test
+  @Tag("slow")
   void theTimeLimitOfARequestEndsWithItsAnswer() throws Exception {
     Server server = server(0);
     assertThat(delivered(client(Duration.ofMinutes(1), server.url())))

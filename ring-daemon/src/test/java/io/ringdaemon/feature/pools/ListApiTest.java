@@ -41,7 +41,7 @@ class ListApiTest {
     String accounts =
         "operator token a %s\nworker token b %s\nreader anonymous".formatted(OPERATOR, WORKER);
     site =
-        new Site(
+        node.site(
             new FakeService()
                 .with(PoolsTest.feature(node, folder))
                 .with(ElectionsTest.feature(node, folder)),
@@ -138,6 +138,7 @@ class ListApiTest {
   @Test
   @Tag("slow")
   void onlyOperatorsSeeDataTagsAndErrorLines() {
+    node.runByItself();
     String tag = json(ask("PUT", POOL, LIST)).path("etag").asString();
     fail(POOL + "/workers/w", "door", "exit code 3: login with tulip");
     fail(ELECTION + "/candidates/c", "leader", "ValueError: tulip");

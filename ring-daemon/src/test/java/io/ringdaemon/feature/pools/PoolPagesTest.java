@@ -78,6 +78,7 @@ final class PoolPagesTest {
   @BeforeEach
   void start(@TempDir Path folder) {
     service.with(PoolsTest.feature(node, folder)).with(ElectionsTest.feature(node, folder));
+    node.runByItself();
     operator = new Site(service);
     reader = new Site(service, Accounts.parse("accounts", "reader anonymous"));
   }
@@ -110,9 +111,6 @@ final class PoolPagesTest {
               body.put("seen", answer.get().path("version").asLong(0));
               TextResponse response =
                   operator.postJson(path + "?wait=0s", JSON.writeValueAsString(body));
-              if (response.status() == 410) { // a stall has outlasted a short lease
-                body.put("incarnation", body.get("incarnation") + "0");
-              }
               answer.set(JSON.readTree(response.body()));
               return answer.get().path("hold").size() == items;
             });

@@ -56,7 +56,8 @@ public class PoolsTest {
   @Tag("slow")
   void aWorkerInTheBackgroundWaitsForItsPoolAndAProgramCreatesItOnlyOnce() throws Exception {
     try (LoneNode node = new LoneNode()) {
-      Site site = new Site(new FakeService().with(feature(node, folder)));
+      Site site = node.site(new FakeService().with(feature(node, folder)));
+      node.runByItself();
       Set<String> running = ConcurrentHashMap.newKeySet();
       List<String> log = new CopyOnWriteArrayList<>();
       ItemTask task =
@@ -98,7 +99,8 @@ public class PoolsTest {
   @Tag("slow")
   void aWorkerGetsItemsAndIsFoundAndShown() throws Exception {
     try (LoneNode node = new LoneNode()) {
-      Site site = new Site(new FakeService().with(feature(node, folder)));
+      Site site = node.site(new FakeService().with(feature(node, folder)));
+      node.runByItself();
       site.ask("PUT", POOL, JSON, "{\"items\": [\"door\", \"<b>/a b\", \"door\", \"yard\"]}");
       assertThat(site.get("/api/v1/health").body())
           .contains("pool cameras has", "without a worker", "Start more workers");
@@ -151,7 +153,8 @@ public class PoolsTest {
         };
     ConditionFactory soon = await().atMost(Duration.ofMinutes(2));
     try (LoneNode node = new LoneNode()) {
-      Site site = new Site(new FakeService().with(feature(node, folder)));
+      Site site = node.site(new FakeService().with(feature(node, folder)));
+      node.runByItself();
       site.ask("PUT", POOL, JSON, "{\"items\": [\"door\"]}");
       try (Worker stuck =
           worker(site, "cameras").id("w w").stopTime(Duration.ZERO).start(hanging)) {
@@ -189,7 +192,7 @@ public class PoolsTest {
   @Test
   void badInputNamesItsCauseAndChangesNothing() {
     try (LoneNode node = new LoneNode()) {
-      Site site = new Site(new FakeService().with(feature(node, folder)));
+      Site site = node.site(new FakeService().with(feature(node, folder)));
       site.ask("PUT", POOL, JSON, "{\"count\": 1}");
       String before = site.get(POOL).body();
       String many =

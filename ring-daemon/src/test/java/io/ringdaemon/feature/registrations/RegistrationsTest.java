@@ -1,7 +1,6 @@
 package io.ringdaemon.feature.registrations;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.ringdaemon.LoneNode;
 import io.ringdaemon.model.ApplicationRingCodec;
@@ -21,7 +20,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -36,7 +34,7 @@ public final class RegistrationsTest {
 
   private final String ring = "cache-" + RINGS.incrementAndGet();
   private final Site site =
-      new Site(new FakeService().with(Views.ring("default", 1, "a:ACTIVE:1")).with(feature(NODE)));
+      NODE.site(new FakeService().with(Views.ring("default", 1, "a:ACTIVE:1")).with(feature(NODE)));
 
   public static Feature feature(LoneNode node) {
     Registrar registrar =
@@ -210,19 +208,17 @@ public final class RegistrationsTest {
   void aClientThatDisconnectsWhileItWaitsExpires(boolean isBegun) {
     put("w", "'ttl':'10m'");
 
-    CompletableFuture<Void> busy = new CompletableFuture<>();
-    NODE.world.loop().execute(busy::join);
     var waiting = site.begin("PUT", path("w") + "?wait=1m", Map.of(), body("'ttl':'10m'"));
     if (isBegun) {
-      busy.complete(null);
       put("later", "");
     }
     waiting.cancel(false);
-    busy.complete(null);
+    long left = NODE.world.nanoTime();
 
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> stored().instance("w").orElseThrow().registrant().orElseThrow().expired());
+    NODE.runUntil(
+        "it has expired",
+        () -> stored().instance("w").orElseThrow().registrant().orElseThrow().expired());
+    assertThat(Duration.ofNanos(NODE.world.nanoTime() - left)).isLessThan(Duration.ofMinutes(1));
   }
 
   @Test

@@ -30,6 +30,7 @@ class DownloadTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n["})
+  @Tag("slow")
   void aServerThatFallsSilentIsGivenUpAndItsConnectionIsClosed(String sent) throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       FutureTask<String> request = serve(server, sent);

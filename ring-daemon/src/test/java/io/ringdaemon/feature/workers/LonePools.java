@@ -120,9 +120,7 @@ public final class LonePools {
         PoolCodec.INSTANCE.decode(PoolList.newBuilder().addPools(pool).build().toByteArray());
     Key<PoolTable> key =
         new Key<>(node.member.config().key() + "/" + kind.plural(), PoolCodec.INSTANCE);
-    node.create(() -> node.store.cas(key, held -> held.merge(table).value()))
-        .toCompletableFuture()
-        .join();
+    node.await(node.create(() -> node.store.cas(key, held -> held.merge(table).value())));
   }
 
   public static PoolTransport transport(Site site) {

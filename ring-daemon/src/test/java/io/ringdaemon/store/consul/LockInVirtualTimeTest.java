@@ -10,9 +10,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A lock in Consul is kept while it can be renewed, and left to others when it can't. */
+@Tag("slow") // the lock gives each request two seconds of real time
 class LockInVirtualTimeTest {
   private static final Duration LONG = Duration.ofSeconds(30); // three times a session's TTL
 

@@ -22,8 +22,8 @@ import java.util.logging.Logger;
  * What the membership of real nodes in one JVM costs, and how soon it notices failures. Arguments:
  * the engine, the number of nodes, the seconds until they count as being at rest, and the seconds
  * of rest. Prints when all agree, and then one line of figures, in the same form as the Go program
- * in scripts/dev/interop/checker/nodes. Must run in a network namespace of its own, because it counts
- * all bytes on loopback and makes packets get lost there.
+ * in scripts/dev/interop/checker/nodes. Must run in a network namespace of its own, because it
+ * counts all bytes on loopback and makes packets get lost there.
  */
 public final class EngineBench {
   private static final Logger LOG = Logger.getLogger("io.ringdaemon");

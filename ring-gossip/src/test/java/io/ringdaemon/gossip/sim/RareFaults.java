@@ -1,19 +1,19 @@
 package io.ringdaemon.gossip.sim;
 
-import io.ringdaemon.command.Result;
-import io.ringdaemon.change.Effect;
-import io.ringdaemon.change.Change;
-import io.ringdaemon.time.internal.Ticket;
-import io.ringdaemon.time.internal.Lane;
 import static io.ringdaemon.gossip.sim.Scenarios.settledCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.change.Change;
+import io.ringdaemon.change.Effect;
+import io.ringdaemon.command.Result;
 import io.ringdaemon.gossip.store.GossipConfig;
 import io.ringdaemon.member.AutoForget;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.time.PeerClocks;
+import io.ringdaemon.time.internal.Lane;
+import io.ringdaemon.time.internal.Ticket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -41,8 +41,8 @@ import java.util.stream.Collectors;
 
 /**
  * Our nodes in one cluster with members by the Go libraries, over both transports. Run by
- * scripts/dev/interop/run with the program in scripts/dev/interop/checker/member as argument. Fails at the
- * first promise that isn't kept.
+ * scripts/dev/interop/run with the program in scripts/dev/interop/checker/member as argument. Fails
+ * at the first promise that isn't kept.
  */
 final class GoMembers {
   private static final Duration SOON = Duration.ofSeconds(30);
