@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -79,8 +78,17 @@ final class ReleasedTablesTest {
 
   /** The daemon's copies of the tables could hide that it can't read those in the store. */
   @ParameterizedTest
-  @CsvSource({"etcd, true", "etcd, false", "consul, false"})
-  void theKeysOfAStoreAreRead(String kind, boolean withCopies) throws Exception {
+  @ValueSource(booleans = {true, false})
+  void theKeysOfEtcdAreRead(boolean withCopies) throws Exception {
+    assertKeysAreRead("etcd", withCopies);
+  }
+
+  @Test
+  void theKeysOfConsulAreRead() throws Exception {
+    assertKeysAreRead("consul", /* withCopies= */ false);
+  }
+
+  private void assertKeysAreRead(String kind, boolean withCopies) throws Exception {
     try (StoreProcess store = StoreProcess.start(kind, folder);
         ReleasedHosts hosts = new ReleasedHosts(kind, folder)) {
       putKeys(hosts, store);
