@@ -255,7 +255,9 @@ public final class Lifecycler {
       return;
     }
     Optional<Instance> entry = ring.instance(config.instanceId());
-    if (entry.isEmpty() || !own.isOurs(entry.get().desc())) {
+    boolean isForgotten =
+        watcher.desc().instance(config.instanceId()).isEmpty(); // views may hide that
+    if (entry.isEmpty() || isForgotten || !own.isOurs(entry.get().desc())) {
       returnOrYield(phase);
       return;
     }

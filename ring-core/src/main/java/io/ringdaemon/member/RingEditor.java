@@ -15,6 +15,7 @@ import io.ringdaemon.lifecycle.NotInRingException;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.node.Liveness;
+import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
@@ -218,7 +219,18 @@ final class RingEditor implements CommandForwarder.Executor<Change, Effect> {
     long ahead = watcher.clockAhead(id);
     long last = ahead == 0 ? 0 : now.getEpochSecond() + ahead + MAX_DELAY;
     return InstanceDesc.tombstone(
-        id, Math.max(ring.timestampFor(id, now), DateLimit.rank(last, DateLimit.seconds(now))));
+            id, Math.max(ring.timestampFor(id, now), DateLimit.rank(last, DateLimit.seconds(now))))
+        .withOrigin(new InstanceDesc.Origin(deadNodeOf(id), ""));
+  }
+
+  /** A node that still reaches this one can tell by it that the tombstone comes from a split. */
+  private NodeLife deadNodeOf(String id) {
+    return watcher
+        .ring()
+        .instance(id)
+        .filter(instance -> instance.health().reason().equals(Optional.of(Health.Reason.DEAD)))
+        .map(instance -> instance.desc().origin().node())
+        .orElse(NodeLife.UNKNOWN);
   }
 
   private Removal removal(RingDesc ring, List<String> ids, boolean allOrNothing) {

@@ -53,6 +53,7 @@ public final class RingWatcher {
   private final boolean followsKeyHash;
   private final Liveness liveness;
   private final HealthRule rule;
+  private final HiddenTombstones hidden;
   private final StoreOutage outage;
   private final Supplier<Optional<StoreTrouble>> trouble;
   private final List<Consumer<Ring>> listeners = new ArrayList<>();
@@ -65,6 +66,8 @@ public final class RingWatcher {
   private long seenClock;
   private boolean often; // the next check is soon
   private RingDesc desc = RingDesc.EMPTY;
+  private RingDesc shown = RingDesc.EMPTY; // the same without hidden tombstones; views follow this
+  private boolean stopped;
   private HealthRule.Note[] notes = {}; // by ordinal
 
   /**
@@ -97,6 +100,7 @@ public final class RingWatcher {
     this.options = options;
     this.followsKeyHash = followsKeyHash;
     this.liveness = liveness;
+    this.hidden = new HiddenTombstones(liveness);
     this.outage = new StoreOutage(options.heartbeatTimeout().toNanos(), world.nanoTime());
     this.trouble = () -> store.trouble(key.name());
     this.rule = new HealthRule(options, liveness, outage, world.nanoTime());
@@ -235,6 +239,7 @@ public final class RingWatcher {
   }
 
   public void stop() {
+    stopped = true;
     watch.cancel();
     check.cancel();
   }
@@ -243,9 +248,20 @@ public final class RingWatcher {
     assert world.loop().inside() : "outside the loop";
     updateContact();
     outage.onRingChanged(world.nanoTime());
-    RingDesc before = desc;
+    if (hidden.onChange(desc, value, world.nanoTime())) {
+      world.loop().after(HiddenTombstones.MAX_TIME, this::showValue);
+    }
     desc = value;
-    Optional<int[]> replaced = value.replacedSince(before);
+    showValue();
+  }
+
+  private void showValue() {
+    if (stopped) {
+      return;
+    }
+    RingDesc before = shown;
+    shown = hidden.shown(desc, world.nanoTime());
+    Optional<int[]> replaced = shown.replacedSince(before);
     if (replaced.isPresent() && sameShape(before, replaced.get())) {
       replace(replaced.get());
     } else {
@@ -256,7 +272,7 @@ public final class RingWatcher {
   /** Whether the same instances are where they were, and own the same tokens. */
   private boolean sameShape(RingDesc before, int[] replaced) {
     for (int place : replaced) {
-      InstanceDesc is = desc.entries().get(place);
+      InstanceDesc is = shown.entries().get(place);
       InstanceDesc was = before.entries().get(place);
       if (is.isTombstone() != was.isTombstone()
           || !is.zone().equals(was.zone())
@@ -277,7 +293,7 @@ public final class RingWatcher {
     for (int place : replaced) {
       int ordinal = ordinals[place];
       if (ordinal >= 0) {
-        InstanceDesc entry = desc.entries().get(place);
+        InstanceDesc entry = shown.entries().get(place);
         Instance was = instances.get(ordinal);
         Instance is = judge(was, entry, was.owned(), notes[ordinal]);
         moved |= !was.desc().origin().node().name().equals(entry.origin().node().name());
@@ -291,7 +307,7 @@ public final class RingWatcher {
 
   private void rebuild() {
     Instant now = world.now();
-    List<InstanceDesc> entries = desc.instances();
+    List<InstanceDesc> entries = shown.instances();
     Optional<OwnedTokens> merged = OwnedTokens.after(ring, disputed, entries);
     if (merged.isPresent()) {
       disputed = merged.get().disputed();
@@ -320,9 +336,9 @@ public final class RingWatcher {
     }
     notes = kept;
     byNode = null;
-    ordinals = new int[desc.entries().size()];
+    ordinals = new int[shown.entries().size()];
     for (int place = 0, ordinal = 0; place < ordinals.length; place++) {
-      ordinals[place] = desc.entries().get(place).isTombstone() ? -1 : ordinal++;
+      ordinals[place] = shown.entries().get(place).isTombstone() ? -1 : ordinal++;
     }
     return instances;
   }

@@ -28,6 +28,7 @@ final class RareFaults {
           new Scenario("large-ring-gossip-lost", 2, RareFaults::largeRingGossipLost),
           new Scenario("chaos-and-retention", 4, RareFaults::chaosAndRetention),
           new Scenario("auto-forget-bounded", 2, RareFaults::autoForgetBounded),
+          new Scenario("returns-after-forgetting-all", 4, RareFaults::returnsAfterForgettingAll),
           new Scenario("flood-of-changes", 3, RareFaults::floodOfChanges),
           new Scenario("foreign-instances-time-out", 3, RareFaults::foreignInstancesTimeOut));
 
@@ -128,6 +129,26 @@ final class RareFaults {
     }
     assertThat(before < count + ids.size()).isEqualTo(foreign);
     assertThat(writer.sees(living)).isTrue();
+  }
+
+  /** A host forgets all others while it is cut off. When it returns, they lose nothing. */
+  private static void returnsAfterForgettingAll(Simulation sim, int count) {
+    List<String> names = Scenarios.shuffled(sim, settledCluster(sim, count));
+    SimNode cutOff = sim.node(names.get(0));
+    List<String> others = names.subList(1, count);
+    sim.mesh().cutBetween(List.of(cutOff.name()), others);
+    sim.runFor(Duration.ofSeconds(30));
+    cutOff.forget(others.toArray(String[]::new));
+    sim.runFor(Duration.ofMillis(sim.chance().nextInt(100, 30_000)));
+    assertThat(others).noneMatch(cutOff::sees);
+
+    sim.afterEachEvent(
+        node -> {
+          if (!node.equals(cutOff) && !others.stream().allMatch(node::sees)) {
+            throw new AssertionError(node + " has lost a running instance");
+          }
+        });
+    sim.endsWell();
   }
 
   /**
