@@ -11,6 +11,9 @@
 <tr class="${member.style()}">
 <th scope="row"><span class="who">@if(member.href().isEmpty())<b class="id"><bdi>${member.name()}</bdi></b>@else<a class="id" href="${member.href()}"><bdi>${member.name()}</bdi></a>@endif<span class="sub"><bdi>${member.addr()}</bdi>@if(member.self()) · this node@endif</span></span></th>
 <td data-label="Status"><span><span class="health ${member.style()}">${member.status()}</span><span class="sub">for @template.when(when = member.since())</span>
+@if(!member.relay().isEmpty())
+<span class="sub disagree">reached through <bdi>${member.relay()}</bdi></span>
+@endif
 @for(var disagreement : member.disagreements())
 <span class="sub disagree">but <bdi>${disagreement}</bdi></span>
 @endfor

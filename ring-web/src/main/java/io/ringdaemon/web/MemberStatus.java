@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param state alive, suspect, dead or left
  * @param life start time of its process
  * @param roundTrip of this node's pings to it; empty if that isn't known
+ * @param relay the node through which this node reaches it; empty if it is reached directly
  */
 public record MemberStatus(
     String name,
@@ -22,9 +23,10 @@ public record MemberStatus(
     String httpAddress,
     Build build,
     boolean self,
-    Optional<Duration> roundTrip) {
+    Optional<Duration> roundTrip,
+    Optional<String> relay) {
 
-  /** A node without a round trip. */
+  /** A node without a round trip or a relay. */
   public MemberStatus(
       String name,
       Instant life,
@@ -47,6 +49,7 @@ public record MemberStatus(
         httpAddress,
         build,
         self,
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -541,7 +541,8 @@ public final class Daemon implements Service {
         peer.httpAddress(),
         build,
         self,
-        mesh.roundTrip(peer));
+        mesh.roundTrip(peer),
+        mesh.relayTo(peer));
   }
 
   @Override

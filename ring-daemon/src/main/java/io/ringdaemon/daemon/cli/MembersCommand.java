@@ -32,7 +32,8 @@ public final class MembersCommand extends ListCommand {
             "LAST CONTACT",
             "LEVEL",
             "COMMITTED",
-            "ROUND TRIP");
+            "ROUND TRIP",
+            "THROUGH");
     for (JsonNode member : body.path("members")) {
       table.row(
           Table.field(member, "name"),
@@ -44,7 +45,8 @@ public final class MembersCommand extends ListCommand {
           Table.field(member, "committedAt").replaceFirst("T.*", ""),
           member.hasNonNull("roundTripMillis")
               ? member.path("roundTripMillis").asDouble() + "ms"
-              : "");
+              : "",
+          Table.field(member, "reachedThrough"));
     }
     return new Shown(body, table);
   }

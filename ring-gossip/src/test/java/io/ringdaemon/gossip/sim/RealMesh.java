@@ -117,6 +117,22 @@ final class RealMesh implements Network {
     changed();
   }
 
+  /** These paths lose all packets, or those in one direction. Ends any earlier cut. */
+  void breakPaths(List<BrokenPaths.Path> paths, boolean oneWay) {
+    Set<List<String>> lost = new HashSet<>();
+    for (BrokenPaths.Path path : paths) {
+      boolean forward = chance.nextBoolean();
+      if (forward || !oneWay) {
+        lost.add(List.of(address(path.from()), address(path.to())));
+      }
+      if (!forward || !oneWay) {
+        lost.add(List.of(address(path.to()), address(path.from())));
+      }
+    }
+    hosts.cut((from, to) -> lost.contains(List.of(from, to)));
+    changed();
+  }
+
   @Override
   public void heal() {
     cutOff(List.of());

@@ -34,7 +34,8 @@ final class NodeApi {
       boolean isSelf,
       @Nullable Long protocolLevel,
       @Nullable String committedAt,
-      @Nullable Double roundTripMillis) {
+      @Nullable Double roundTripMillis,
+      @Nullable String reachedThrough) {
     static Member of(MemberStatus member) {
       return new Member(
           member.name(),
@@ -49,7 +50,8 @@ final class NodeApi {
           member.self(),
           member.build().protocolLevel().orElse(null),
           member.build().committedAt().map(Json::time).orElse(null),
-          member.roundTrip().map(it -> Math.round(it.toNanos() / 1e5) / 10.0).orElse(null));
+          member.roundTrip().map(it -> Math.round(it.toNanos() / 1e5) / 10.0).orElse(null),
+          member.relay().orElse(null));
     }
   }
 

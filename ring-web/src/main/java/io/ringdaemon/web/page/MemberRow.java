@@ -29,6 +29,7 @@ public record MemberRow(
     Optional<When> life,
     String release,
     String build,
+    String relay,
     List<String> disagreements) {
 
   /** The state as a table shows it. */
@@ -59,6 +60,7 @@ public record MemberRow(
         Optional.of(member.life()).filter(Instant.EPOCH::isBefore).map(life -> When.of(life, now)),
         Wording.shown(member.build().version()),
         member.build().details(),
+        member.relay().map(Wording::shown).orElse(""),
         disagreements);
   }
 }

@@ -74,6 +74,16 @@ public interface MeshEngine {
   /** Closes all connections and stops to detect failures. */
   void stop();
 
+  /** One line for each problem that only this engine knows. Any thread. */
+  default List<String> problems() {
+    return List.of();
+  }
+
+  /** See {@link PeerMesh#relayTo}. Any thread. */
+  default Optional<String> relayTo(String address) {
+    return Optional.empty();
+  }
+
   /** See {@link PeerMesh#unreachable}. Any thread. */
   default Optional<String> unreachable() {
     return Optional.empty();

@@ -137,7 +137,7 @@ public final class PeerMesh implements Mesh {
             new WatchedFiles.Content<>(config.security().protection(), new Credentials.None(), ""));
     resolver = new Resolver(world, services);
     problems = new Problems(world, config);
-    roundTrips = new RoundTrips(world);
+    roundTrips = new RoundTrips(world, config.pingInterval());
     former = new FormerPeers(config.seeds());
     engine =
         protocol.apply(
@@ -221,7 +221,8 @@ public final class PeerMesh implements Mesh {
     return Stream.of(
             credentialProblem().stream(),
             problems.lines().stream(),
-            roundTrips.problem(peers.snapshot(), config.pingInterval()).stream())
+            engine.problems().stream(),
+            roundTrips.problem(peers.snapshot()).stream())
         .flatMap(lines -> lines)
         .toList();
   }
@@ -306,6 +307,11 @@ public final class PeerMesh implements Mesh {
   /** See {@link RoundTrips#of}. Any thread. */
   public Optional<Duration> roundTrip(Peer peer) {
     return roundTrips.of(peer);
+  }
+
+  /** The name of the node through which messages go to this peer; empty if none. Any thread. */
+  public Optional<String> relayTo(Peer peer) {
+    return peer.state().reachable() ? engine.relayTo(peer.address()) : Optional.empty();
   }
 
   @Override

@@ -7,16 +7,19 @@ import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How long each peer takes to answer a ping. The shortest of its latest answers counts, because a
- * busy host delays only some of them, and distance delays all. Late answers count too.
+ * How long each peer takes to answer a ping. A busy host delays only some answers, and distance
+ * delays all. So a peer is distant only if none has been quick for ten minutes. Late answers count
+ * too.
  *
  * <p>Confined to the loop, except {@link #of} and {@link #problem}. <b>Bounds:</b> {@link
  * #MAX_PINGS} unanswered pings, and {@link #SAMPLES} answers of each known peer.
@@ -30,18 +33,25 @@ public final class RoundTrips {
 
   private record Ping(String address, long sentAt) {}
 
-  /** The latest first; that one has arrived at {@code lastAt}. */
-  private record Answers(List<Duration> times, long lastAt) {
+  private static final long DISTANCE_WINDOW = Duration.ofMinutes(10).toNanos();
+
+  /**
+   * @param times the latest first; that one has arrived at {@code lastAt}
+   * @param quickAt when the last answer arrived that didn't take longer than a ping waits
+   */
+  private record Answers(List<Duration> times, long lastAt, OptionalLong quickAt) {
     Duration shortest() {
       return Collections.min(times);
     }
   }
 
   private final World world;
+  private final long timeout; // of a ping, in milliseconds
   private final Map<Long, Ping> pings = BoundedMap.fifo(MAX_PINGS);
   private final Map<String, Answers> answers = new ConcurrentHashMap<>(); // by address
 
-  public RoundTrips(World world) {
+  public RoundTrips(World world, Duration pingInterval) {
+    this.timeout = pingInterval.toMillis() / 2;
     this.world = world;
   }
 
@@ -54,13 +64,16 @@ public final class RoundTrips {
     if (ping == null) {
       return;
     }
-    Answers known = answers.getOrDefault(ping.address, new Answers(List.of(), ping.sentAt));
+    Answers known =
+        answers.getOrDefault(
+            ping.address, new Answers(List.of(), ping.sentAt, OptionalLong.empty()));
     // A host that has stalled answers many pings at once. Only the first of them counts.
     if (ping.sentAt - known.lastAt >= 0) {
       long now = world.nanoTime();
-      Stream<Duration> times =
-          Stream.concat(Stream.of(Duration.ofNanos(now - ping.sentAt)), known.times.stream());
-      answers.put(ping.address, new Answers(times.limit(SAMPLES).toList(), now));
+      Duration took = Duration.ofNanos(now - ping.sentAt);
+      Stream<Duration> times = Stream.concat(Stream.of(took), known.times.stream());
+      OptionalLong quickAt = took.toMillis() <= timeout ? OptionalLong.of(now) : known.quickAt;
+      answers.put(ping.address, new Answers(times.limit(SAMPLES).toList(), now, quickAt));
     }
   }
 
@@ -80,25 +93,29 @@ public final class RoundTrips {
     return Optional.ofNullable(answers.get(peer.address())).filter(any -> peer.state().reachable());
   }
 
-  /** Names the farthest peer if all its answers come after the timeout of a ping. */
-  Optional<String> problem(List<Peer> peers, Duration pingInterval) {
+  /** Names the slowest peer if all its latest answers came after the timeout of a ping. */
+  Optional<String> problem(List<Peer> peers) {
     if (peers.stream().anyMatch(peer -> Mesh.isOtherProgram(peer.id()))) {
       return Optional.empty(); // their timeouts apply, and the setting would change nothing
     }
-    long timeout = pingInterval.toMillis() / 2;
     return peers.stream()
-        .flatMap(
-            peer ->
-                answersOf(peer)
-                    .filter(it -> it.times.size() == SAMPLES)
-                    .map(it -> Map.entry(peer.id().name(), it.shortest().toMillis()))
-                    .stream())
-        .max(Map.Entry.comparingByValue())
-        .filter(farthest -> farthest.getValue() > timeout)
-        .map(farthest -> advice(farthest.getKey(), farthest.getValue(), timeout));
+        .flatMap(peer -> answersOf(peer).map(it -> Map.entry(peer.id().name(), it)).stream())
+        .filter(slow -> slow.getValue().times.size() == SAMPLES)
+        .filter(slow -> slow.getValue().shortest().toMillis() > timeout)
+        .max(Comparator.comparing(slow -> slow.getValue().shortest()))
+        .map(slowest -> describe(slowest.getKey(), slowest.getValue()));
   }
 
-  private static String advice(String peer, long roundTrip, long timeout) {
+  private String describe(String peer, Answers latest) {
+    long roundTrip = latest.shortest().toMillis();
+    boolean wasQuick = latest.quickAt.stream().anyMatch(at -> latest.lastAt - at < DISTANCE_WINDOW);
+    return wasQuick
+        ? "%s needs at least %d ms to answer a ping, but was quicker a few minutes ago. Its host or the network is overloaded: check their load"
+            .formatted(peer, roundTrip)
+        : advice(peer, roundTrip);
+  }
+
+  private String advice(String peer, long roundTrip) {
     long interval = Math.min(10_000, (ROUND_TRIPS_PER_INTERVAL * roundTrip + 99) / 100 * 100);
     return "the round trip to %s takes %d ms, but pings wait only %d ms, so healthy nodes may be suspected. Set memberlist.ping_interval: %s on all nodes, and restart them: see docs/peers.md, \"Several sites\""
         .formatted(peer, roundTrip, timeout, GoDuration.print(Duration.ofMillis(interval)));

@@ -129,6 +129,9 @@ public final class DialBack {
   }
 
   private void report(Open call, String why) {
+    if (!call.peer.getRelay().isEmpty()) {
+      return; // the path is broken, not the address wrong; Detours reports that
+    }
     String address = call.peer.getAddress();
     problems.report(
         Problems.DIAL_BACK + address,

@@ -74,6 +74,7 @@ final class EngineSupervisor {
   private boolean started;
   private boolean stopped;
   private boolean awaitsStranger;
+  private boolean mustCompare;
 
   /**
    * @param events called on the loop
@@ -124,7 +125,8 @@ final class EngineSupervisor {
     if (!started || stopped) {
       return;
     }
-    if (catchUp.tick() && parts.rules.largeClusters()) {
+    if ((catchUp.tick() && parts.rules.largeClusters()) || mustCompare) {
+      mustCompare = false;
       parts.fanout.any().ifPresent(transport::sendDigest);
     }
     long now = parts.world.nanoTime();
@@ -234,6 +236,16 @@ final class EngineSupervisor {
   /** A member has pinged this node. */
   void onPing(String sender) {
     pings.onPing(sender);
+  }
+
+  /** Compares the members with those of a peer at the next {@link #check}. */
+  void compareSoon() {
+    mustCompare = true;
+  }
+
+  /** See {@link PeerPings#pingNow}. */
+  void pingNow(Member member) {
+    pings.pingNow(member.id());
   }
 
   /** No process listens at a member's address any more. */

@@ -10,11 +10,13 @@ package io.ringdaemon.gossip.mesh.scalecube;
  * @param fewConnections whether a node of a large cluster pings only its {@link Neighbours}, and
  *     whether {@link Fanout#many} applies
  * @param backsOffUnderLoad whether docs/dev/reference/gossip.md, "Overload", applies
+ * @param takesDetours whether docs/dev/reference/gossip.md, "Broken paths", applies
  */
 record MeshRules(
     boolean checksSuspicions,
     boolean largeClusters,
     boolean fewConnections,
-    boolean backsOffUnderLoad) {
-  static final MeshRules CURRENT = new MeshRules(true, true, true, true);
+    boolean backsOffUnderLoad,
+    boolean takesDetours) {
+  static final MeshRules CURRENT = new MeshRules(true, true, true, true, true);
 }

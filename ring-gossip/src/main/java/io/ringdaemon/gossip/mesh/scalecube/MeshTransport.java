@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -68,6 +69,8 @@ final class MeshTransport implements Transport {
 
   private final World world;
   private final Links links;
+  private final Probes probes;
+  private final ProbeTimeout probeTimeout;
   private final MeshMetrics metrics;
   private final ScalecubeMetrics counters;
   private final String memberId;
@@ -107,6 +110,8 @@ final class MeshTransport implements Transport {
     this.peers = parts.peers();
     this.world = parts.world();
     this.links = parts.links();
+    this.probes = parts.probes();
+    this.probeTimeout = parts.probeTimeout();
     this.metrics = parts.metrics();
     this.counters = parts.counters();
     this.memberId = parts.memberId();
@@ -403,10 +408,47 @@ final class MeshTransport implements Transport {
     if (!member.getId().isEmpty()) {
       fetches.put(member.getId(), new Fetch(correlation, world.nanoTime()));
     }
+    CompletableFuture<Loss> lost = new CompletableFuture<>();
     transmit(
         to,
         request,
-        Wire.Delivery.of(() -> {}, why -> world.loop().execute(() -> fail(correlation, to, why))));
+        Wire.Delivery.of(() -> {}, why -> world.loop().execute(() -> lost.complete(why))));
+    if (member.getId().isEmpty() || !rules.takesDetours()) {
+      var unused = lost.thenAccept(why -> fail(correlation, to, why));
+    } else {
+      askHelpersUnlessAnswered(member, correlation, lost);
+    }
+  }
+
+  /**
+   * A member is added on the evidence that keeps it: it answers this node, or a helper. The request
+   * can arrive while its answer can't, so helpers are also asked when that is late.
+   */
+  private void askHelpersUnlessAnswered(
+      SwimMember member, String correlation, CompletableFuture<Loss> lost) {
+    CompletableFuture<Loss> late = new CompletableFuture<>();
+    world.loop().after(probeTimeout.get().multipliedBy(2), () -> late.complete(Loss.UNREACHABLE));
+    var unused =
+        lost.applyToEither(late, why -> !muted && pending.waiting(correlation))
+            .thenCompose(
+                isOpen ->
+                    probes.probeThroughAny(
+                        isOpen ? peers.reachableAddresses() : List.of(),
+                        member.getAddress(),
+                        probeTimeout.get().multipliedBy(2),
+                        member.getId()::equals))
+            .thenAccept(
+                isAlive -> {
+                  if (isAlive) {
+                    fetches.remove(member.getId());
+                    pending
+                        .take(correlation)
+                        .forEach(it -> it.success(answer(member, correlation)));
+                  } else {
+                    var unusedFailure =
+                        lost.thenAccept(why -> fail(correlation, member.getAddress(), why));
+                  }
+                });
   }
 
   /** What the member itself would answer. */
@@ -458,6 +500,12 @@ final class MeshTransport implements Transport {
       return;
     }
     SwimRecords.of(swim).forEach(this::watch);
+    if (swim.hasSync() && swim.getCorrelationId().isEmpty() && peers.reachableAt(to).isEmpty()) {
+      // Scalecube calls its first seeds for ever, but another cluster may have their addresses now.
+      fanout.any().ifPresent(this::sendDigest);
+      delivery.written();
+      return;
+    }
     if (swim.hasGossip()) {
       receivers.of(swim, to).forEach(one -> gossip(one, withinBudget(one, swim.getGossip())));
       delivery.written();
@@ -468,11 +516,9 @@ final class MeshTransport implements Transport {
     links.send(receiver, Link.Lane.MEMBERSHIP, frame, delivery);
   }
 
-  /** {@code chosen} is scalecube's random choice, which may also be a seed that is no member. */
+  /** {@code chosen} is scalecube's random choice. */
   private String receiverOfDigest(String chosen) {
-    return fanout.pingsNeighbours()
-            && peers.reachableAt(chosen).isPresent()
-            && ++digests % DIGESTS_TO_STRANGERS != 0
+    return fanout.pingsNeighbours() && ++digests % DIGESTS_TO_STRANGERS != 0
         ? neighbour.get().orElse(chosen)
         : chosen;
   }

@@ -13,7 +13,6 @@ import io.scalecube.cluster.fdetector.FailureDetector;
 import io.scalecube.cluster.fdetector.FailureDetectorEvent;
 import io.scalecube.cluster.membership.MembershipEvent;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -30,8 +29,8 @@ import reactor.core.publisher.Sinks;
 
 /**
  * Pings the members, and tells scalecube which of them don't answer. A member that doesn't answer
- * within the {@link ProbeTimeout} is pinged through three others, and on a new connection. Without
- * any answer within twice that time it is a suspect.
+ * within the {@link ProbeTimeout} is pinged through others, and on a new connection. Without any
+ * answer within twice that time it is a suspect.
  *
  * <p><b>One ping is enough for two members</b>, because whoever pings is alive. In each round,
  * which takes {@link MeshTiming#pingInterval} times the number of members, the one with the lower
@@ -51,7 +50,7 @@ import reactor.core.publisher.Sinks;
  * <b>Bounds:</b> as many members as scalecube knows.
  */
 final class PeerPings implements FailureDetector {
-  private static final int HELPERS = 3;
+  private static final int MIN_AT_ONCE = 3;
   private static final int MAX_AT_ONCE = 8;
 
   /**
@@ -246,6 +245,14 @@ final class PeerPings implements FailureDetector {
     }
   }
 
+  /** Something suggests that the path to a member has changed, so its turn isn't waited for. */
+  void pingNow(String memberId) {
+    Target target = targets.get(memberId);
+    if (target != null && !stopped) {
+      send(target);
+    }
+  }
+
   /** At a score of 0 the duration itself, at 7 eight times as long. */
   private Duration stretched(Duration duration) {
     return duration.multipliedBy(1 + health.value());
@@ -338,7 +345,10 @@ final class PeerPings implements FailureDetector {
    * several neighbours have failed together. So if few have turns, they don't wait for them.
    */
   private void checkOthers() {
-    if (!stopped && silent.size() == 1 && turns.size() >= HELPERS && turns.size() <= MAX_AT_ONCE) {
+    if (!stopped
+        && silent.size() == 1
+        && turns.size() >= MIN_AT_ONCE
+        && turns.size() <= MAX_AT_ONCE) {
       turns.stream()
           .filter(
               target ->
@@ -440,14 +450,8 @@ final class PeerPings implements FailureDetector {
       if (fanout.many() && refusing.contains(member.id())) {
         return fanout.relays(address -> !address.equals(member.address()));
       }
-      List<Member> others = new ArrayList<>();
-      targets.values().forEach(target -> others.add(target.member));
-      others.remove(member);
-      List<String> chosen = new ArrayList<>();
-      while (chosen.size() < HELPERS && !others.isEmpty()) {
-        chosen.add(others.remove(world.chance().nextInt(others.size())).address());
-      }
-      return chosen;
+      return probes.helpers(
+          targets.values().stream().map(it -> it.member.address()).toList(), member.address());
     }
 
     private void onFailure() {

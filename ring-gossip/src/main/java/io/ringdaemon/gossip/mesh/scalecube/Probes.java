@@ -1,5 +1,7 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
+import io.ringdaemon.collect.BoundedMap;
+import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.peers.RoundTrips;
 import io.ringdaemon.gossip.mesh.scalecube.link.Handshake;
 import io.ringdaemon.gossip.mesh.scalecube.link.Link;
@@ -14,26 +16,42 @@ import io.ringdaemon.proto.SwimMember;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Asks a peer directly whether it is alive. The answer comes from the peer's loop, so a blocked
- * process doesn't answer. Also used for the engine's pings. Confined to the loop. <b>Bounds:</b>
- * 1,000 open probes.
+ * Asks a member whether it is alive, itself or through other peers, the <i>helpers</i>. The answer
+ * comes from the peer's loop, so a blocked process doesn't answer. Also used for the engine's
+ * pings. Confined to the loop. <b>Bounds:</b> 1,000 open probes.
  */
 public final class Probes {
   private static final int MAX_OPEN = 1_000;
+  private static final int HELPERS = 3;
+
+  /** Up to this number all are asked, because only one of them may reach the member. */
+  private static final int FEW_HELPERS = 7;
+
+  /** The member at {@code address} has answered a helper. */
+  public record IndirectAnswer(String address, String memberId, boolean canRelay) {}
 
   private record PeerReply(Hello from, ProbeReply reply) {}
 
   private record PendingProbe(
-      String address, Consumer<Optional<PeerReply>> answer, Loop.Timer timer) {}
+      String address, Probe probe, Consumer<Optional<PeerReply>> answer, Loop.Timer timer) {}
 
   private final World world;
   private final Links links;
@@ -41,6 +59,8 @@ public final class Probes {
   private final ObjLongConsumer<String> onAnswer;
   private final Runnable onReplaced;
   private final Map<Long, PendingProbe> open = new HashMap<>();
+  private final Map<String, String> lastHelpers = BoundedMap.lru(Mesh.MAX_MEMBERS); // by address
+  private String lastHelperOfAny = "";
 
   /**
    * @param onAnswer gets the address of a peer that has answered for itself, and when it was asked
@@ -75,7 +95,7 @@ public final class Probes {
     ask(
         address,
         Link.Lane.MEMBERSHIP,
-        "",
+        Probe.newBuilder(),
         timeout,
         reply -> {
           reply.ifPresent(any -> onAnswer.accept(address, began));
@@ -119,7 +139,7 @@ public final class Probes {
     ask(
         address,
         Link.Lane.SPARE,
-        "",
+        Probe.newBuilder(),
         timeout,
         reply -> {
           links.drop(address, Link.Lane.SPARE);
@@ -142,15 +162,87 @@ public final class Probes {
     ask(
         helper,
         Link.Lane.MEMBERSHIP,
-        target,
+        Probe.newBuilder().setAddress(target),
         timeout,
-        reply -> answer.accept(reply.map(given -> given.reply().getMemberId())));
+        reply -> {
+          if (reply.isEmpty()) {
+            lastHelpers.remove(target, helper);
+          }
+          answer.accept(reply.map(given -> given.reply().getMemberId()));
+        });
+  }
+
+  /**
+   * Asks helpers among {@code peers} to probe an address. Completes with whether a member answers
+   * there whose id is {@code wanted}.
+   */
+  CompletableFuture<Boolean> probeThroughAny(
+      Collection<String> peers, String target, Duration timeout, Predicate<String> wanted) {
+    CompletableFuture<Boolean> answered = new CompletableFuture<>();
+    Set<String> waiting = new HashSet<>(helpers(peers, target));
+    if (waiting.isEmpty()) {
+      answered.complete(false);
+    }
+    for (String helper : new TreeSet<>(waiting)) {
+      probeThrough(
+          helper,
+          target,
+          timeout,
+          id -> {
+            waiting.remove(helper);
+            if (id.filter(wanted).isPresent() || waiting.isEmpty()) {
+              answered.complete(id.filter(wanted).isPresent());
+            }
+          });
+    }
+    return answered;
+  }
+
+  /**
+   * The addresses to ask about {@code target}, among {@code peers}. They include the helper that
+   * has reached it last, and the one that has reached any member last: this node may reach no
+   * other.
+   */
+  List<String> helpers(Collection<String> peers, String target) {
+    List<String> others = new ArrayList<>(peers);
+    others.remove(target);
+    if (others.size() <= FEW_HELPERS) {
+      return others;
+    }
+    List<String> chosen = new ArrayList<>();
+    Stream.of(lastHelpers.getOrDefault(target, ""), lastHelperOfAny)
+        .filter(others::remove)
+        .forEach(chosen::add);
+    while (chosen.size() < HELPERS) {
+      chosen.add(others.remove(world.chance().nextInt(others.size())));
+    }
+    return chosen;
+  }
+
+  /** {@code helper} is known to reach {@code target}, so it is asked first from now on. */
+  void preferHelper(String target, String helper) {
+    lastHelpers.put(target, helper);
+    lastHelperOfAny = helper;
+  }
+
+  /** See {@link Links.Events#requestTicket}. */
+  void requestTicket(String relay, String target, Duration timeout, Consumer<OptionalLong> answer) {
+    ask(
+        relay,
+        Link.Lane.MEMBERSHIP,
+        Probe.newBuilder().setAddress(target).setWantsTicket(true),
+        timeout,
+        given ->
+            answer.accept(
+                given.map(PeerReply::reply).filter(ProbeReply::hasTicket).stream()
+                    .mapToLong(ProbeReply::getTicket)
+                    .findAny()));
   }
 
   private void ask(
       String receiver,
       Link.Lane lane,
-      String target,
+      Probe.Builder request,
       Duration timeout,
       Consumer<Optional<PeerReply>> answer) {
     if (open.size() >= MAX_OPEN) {
@@ -159,14 +251,15 @@ public final class Probes {
     }
     long id = world.chance().nextInt(1, Integer.MAX_VALUE); // other nodes can't guess it
     Loop.Timer timer = world.loop().after(timeout, () -> complete(id, Optional.empty()));
-    open.put(id, new PendingProbe(receiver, answer, timer));
-    if (lane == Link.Lane.MEMBERSHIP && target.isEmpty() && isConnected(receiver)) {
+    Probe probe = request.setId(id).build();
+    open.put(id, new PendingProbe(receiver, probe, answer, timer));
+    if (lane == Link.Lane.MEMBERSHIP && probe.getAddress().isEmpty() && isConnected(receiver)) {
       roundTrips.onPing(id, receiver);
     }
     links.send(
         receiver,
         lane,
-        Frame.newBuilder().setProbe(Probe.newBuilder().setId(id).setAddress(target)).build(),
+        Frame.newBuilder().setProbe(probe).build(),
         Wire.Delivery.of(
             () -> {}, why -> world.loop().execute(() -> complete(id, Optional.empty()))));
   }
@@ -193,15 +286,28 @@ public final class Probes {
     links.prepare(address, Link.Lane.MEMBERSHIP);
   }
 
-  /** Handles a reply. It is ignored unless it comes from the address that was probed. */
-  public void onReply(Hello from, ProbeReply reply) {
+  /**
+   * Handles a reply. It is ignored unless it comes from the address that was probed. Returns what
+   * it says of another member, if it comes from a helper that has reached one.
+   */
+  public Optional<IndirectAnswer> onReply(Hello from, ProbeReply reply) {
     roundTrips.onAnswer(reply.getId());
-    PendingProbe probe = open.get(reply.getId());
-    if (probe != null && probe.address.equals(from.getAddress())) {
-      complete(
-          reply.getId(),
-          reply.getRefused() ? Optional.empty() : Optional.of(new PeerReply(from, reply)));
+    PendingProbe pending = open.get(reply.getId());
+    if (pending == null || !pending.address.equals(from.getAddress())) {
+      return Optional.empty();
     }
+    complete(
+        reply.getId(),
+        reply.getRefused() ? Optional.empty() : Optional.of(new PeerReply(from, reply)));
+    String target = pending.probe.getAddress();
+    if (target.isEmpty() || reply.getMemberId().isEmpty()) {
+      return Optional.empty();
+    }
+    boolean canRelay = reply.getCanRelay() && links.relayTo(pending.address).isEmpty();
+    if (canRelay || !lastHelpers.containsKey(target)) {
+      preferHelper(target, pending.address);
+    }
+    return Optional.of(new IndirectAnswer(target, reply.getMemberId(), canRelay));
   }
 
   public void stop() {

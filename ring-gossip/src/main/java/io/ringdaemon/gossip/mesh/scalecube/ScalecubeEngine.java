@@ -2,6 +2,8 @@ package io.ringdaemon.gossip.mesh.scalecube;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.ringdaemon.gossip.mesh.Mesh;
+import io.ringdaemon.gossip.mesh.Peer;
+import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.peers.LogLimiter;
 import io.ringdaemon.gossip.mesh.peers.Member;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
@@ -34,9 +36,11 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,6 +77,8 @@ public final class ScalecubeEngine implements MeshEngine {
   private final BulkLane bulk;
   private final ProbeTimeout probeTimeout;
   private final DialBack dialBack;
+  private final Detours detours;
+  private final RandomGenerator secrets;
   private final RecordWatch records;
   private final SuspicionTracker suspicions;
   private final MeshRules rules;
@@ -151,6 +157,8 @@ public final class ScalecubeEngine implements MeshEngine {
         new Probes(
             world, links, context.roundTrips(), probeTimeout::onAnswer, mesh::onConnectionsBroken);
     dialBack = new DialBack(world, links, probes, peers, context.problems());
+    this.secrets = secrets;
+    detours = new Detours(world, links, peers, this::askHelpers);
     records = new RecordWatch(peers, memberId);
     suspicions = new SuspicionTracker(peers, records::suspects);
     var keptAcrossRestarts =
@@ -198,6 +206,7 @@ public final class ScalecubeEngine implements MeshEngine {
   @Override
   public void check() {
     supervisor.check();
+    detours.check();
     links.sweep();
     if (fanout.large()) {
       links.closeIdle(IDLE_IN_LARGE_CLUSTERS);
@@ -230,12 +239,59 @@ public final class ScalecubeEngine implements MeshEngine {
 
   @Override
   public Optional<String> unreachable() {
-    return dialBack.unreachable(mesh.self().address());
+    return dialBack.unreachable(mesh.self().address()).or(this::reachesFew);
+  }
+
+  /** Members that only answer helpers are alive, but such a node would be a useless leader. */
+  private Optional<String> reachesFew() {
+    return 2 * detours.report().unreached().size() > peers.reachable()
+        ? Optional.of("its messages don't reach most other nodes")
+        : Optional.empty();
+  }
+
+  @Override
+  public List<String> problems() {
+    return detours.report().problems();
+  }
+
+  @Override
+  public Optional<String> relayTo(String address) {
+    return Optional.ofNullable(detours.report().relays().get(address));
   }
 
   @Override
   public CompletionStage<Boolean> probe(NodeLife peer, String address, Duration timeout) {
-    return probes.probe(peer, address, timeout);
+    CompletableFuture<Boolean> direct = probes.probe(peer, address, timeout).toCompletableFuture();
+    if (!rules.takesDetours()) {
+      return direct;
+    }
+    CompletableFuture<Boolean> indirect =
+        probes.probeThroughAny(
+            helpers(),
+            address,
+            timeout,
+            id -> peers.member(id).map(Member::peer).equals(Optional.of(peer)));
+    return direct
+        .applyToEither(indirect, first -> first)
+        .thenCompose(
+            first ->
+                first
+                    ? CompletableFuture.completedFuture(true)
+                    : direct.thenCombine(indirect, Boolean::logicalOr));
+  }
+
+  /** Suspects are left out, because a takeover would wait for their silence. */
+  private List<String> helpers() {
+    return peers.snapshot().stream()
+        .filter(peer -> peer.state() == PeerState.ALIVE)
+        .map(Peer::address)
+        .toList();
+  }
+
+  private void askHelpers(String address) {
+    if (peers.reachableAt(address).isPresent()) {
+      var unused = probes.probeThroughAny(helpers(), address, timing.pingInterval(), any -> true);
+    }
   }
 
   @Override
@@ -290,6 +346,7 @@ public final class ScalecubeEngine implements MeshEngine {
     suspicions.gone(member.id());
     if (peers.reachableAt(member.address()).isEmpty()) {
       links.drop(member.address());
+      detours.forget(member.address());
     }
   }
 
@@ -328,10 +385,22 @@ public final class ScalecubeEngine implements MeshEngine {
       }
       if (link.outbound()) {
         probeTimeout.onAnswer(link.address(), link.began());
+        detours.onOpened(link);
+      } else if (rules.takesDetours() && peers.reachableAt(peer.getRelay()).isPresent()) {
+        onCalledThroughRelay(link, peer);
       }
       dialBack.opened(link, peer);
       mesh.onHello(peer, link.outbound() ? link.address() : peer.getAddress());
       suspicions.contact(peer.getMemberId());
+    }
+
+    /** The way back is probably broken too, and the caller's pings would hide that for a while. */
+    private void onCalledThroughRelay(Link link, Hello caller) {
+      detours.onCalledThrough(link, caller.getAddress(), caller.getRelay());
+      probes.preferHelper(caller.getAddress(), caller.getRelay());
+      if (links.relayTo(caller.getAddress()).isEmpty()) {
+        peers.member(caller.getMemberId()).ifPresent(supervisor::pingNow);
+      }
     }
 
     @Override
@@ -359,11 +428,18 @@ public final class ScalecubeEngine implements MeshEngine {
         case PROBE -> onProbe(link, peer, frame.getProbe());
         case PROBE_REPLY -> {
           if (!bulk.onReply(link, frame.getProbeReply())) {
-            probes.onReply(peer, frame.getProbeReply());
+            probes.onReply(peer, frame.getProbeReply()).ifPresent(it -> onAnswer(peer, it));
           }
         }
         case DIALED_BACK -> dialBack.onDialedBack(peer, frame.getDialedBack());
         case HELLO, REFUSAL, KIND_NOT_SET -> links.malformed(link, "out of order");
+      }
+    }
+
+    private void onAnswer(Hello helper, Probes.IndirectAnswer answer) {
+      if (rules.takesDetours()) {
+        suspicions.contact(answer.memberId());
+        detours.onAnswerThrough(answer.address(), helper.getAddress(), answer.canRelay());
       }
     }
 
@@ -376,12 +452,16 @@ public final class ScalecubeEngine implements MeshEngine {
         dialBack.called(link, peer);
       } else if (peers.reachableAt(probe.getAddress()).isEmpty()) {
         send(link, reply.setRefused(true));
+      } else if (probe.getWantsTicket() && rules.takesDetours()) {
+        ticket(peer, probe.getAddress()).ifPresent(reply::setTicket);
+        send(link, reply);
       } else {
         probes.probe(
             probe.getAddress(),
             backsOffUnderLoad() ? probeTimeout.get() : timing.pingTimeout(),
             hello -> {
               String answered = hello.map(Hello::getMemberId).orElse("");
+              reply.setCanRelay(hello.isPresent() && canRelayTo(probe.getAddress()));
               send(link, reply.setRefused(hello.isEmpty()).setMemberId(answered));
               if (hello.isEmpty()) {
                 peers
@@ -389,6 +469,45 @@ public final class ScalecubeEngine implements MeshEngine {
                     .ifPresent(supervisor.transport()::onProbeFailed);
               }
             });
+      }
+    }
+
+    /** A detour has only one peer on its way. */
+    private boolean canRelayTo(String address) {
+      return rules.takesDetours() && links.relayTo(address).isEmpty();
+    }
+
+    /** Lets a member connect to the member at {@code address} through this node. */
+    private OptionalLong ticket(Hello caller, String address) {
+      long ticket = secrets.nextLong();
+      boolean isMember =
+          peers
+              .reachableAt(caller.getAddress())
+              .map(Member::id)
+              .equals(Optional.of(caller.getMemberId()));
+      boolean isAllowed =
+          isMember
+              && canRelayTo(address)
+              && Address.canonical(address).filter(to -> wire.allowRelay(ticket, to)).isPresent();
+      return isAllowed ? OptionalLong.of(ticket) : OptionalLong.empty();
+    }
+
+    @Override
+    public void requestTicket(String relay, String address, Consumer<OptionalLong> answer) {
+      probes.requestTicket(relay, address, timing.pingInterval().multipliedBy(2), answer);
+    }
+
+    @Override
+    public void connectFailed(Link link) {
+      if (!rules.takesDetours()) {
+        return;
+      }
+      detours.onConnectFailed(link);
+      Optional<Member> member = peers.reachableAt(link.address());
+      if (member.isEmpty()) {
+        supervisor.compareSoon(); // a peer may reach it, and have it in its table
+      } else if (link.relay().isPresent()) {
+        supervisor.pingNow(member.get()); // another relay may reach it
       }
     }
 
@@ -408,16 +527,26 @@ public final class ScalecubeEngine implements MeshEngine {
     @Override
     public void closed(Link link) {
       bulk.onClosed(link);
+      detours.onClosed(link);
     }
 
-    /** The peer may have crashed. Connects to it at once, and suspects it if that fails. */
+    /**
+     * The peer may have crashed. Connects to it at once, and suspects it if that fails. Behind a
+     * relay it is only pinged, because the relay may have crashed instead.
+     */
     @Override
     public void connectionLost(String address) {
       peers
           .reachableAt(address)
           .filter(member -> mesh.running())
           .ifPresent(
-              member -> probes.connect(address, () -> {}, () -> suspicions.suspect(member.id())));
+              member -> {
+                if (links.relayTo(address).isPresent()) {
+                  supervisor.pingNow(member);
+                } else {
+                  probes.connect(address, () -> {}, () -> suspicions.suspect(member.id()));
+                }
+              });
     }
 
     /** Among many members this may be the only connection, as between voters. */

@@ -23,6 +23,9 @@ public interface Wire extends NetworkServices {
   int WIRE_VERSION = 1;
   int OLDEST_WIRE_VERSION = 1;
 
+  /** For how long a ticket of {@link #allowRelay} can be used. */
+  Duration TICKET_LIFE = Duration.ofSeconds(3);
+
   /** An introduction with our wire versions; the caller adds the data about the node. */
   static Hello.Builder hello() {
     return Hello.newBuilder()
@@ -40,6 +43,21 @@ public interface Wire extends NetworkServices {
       Function<Pipe, PipeListener> connected,
       Consumer<Unreachable> failed);
 
+  /**
+   * Connects to {@code to} through a peer that has given this ticket. That peer only copies bytes,
+   * so the connection is protected like a direct one. A failure never says that a port is closed.
+   */
+  void dialThrough(
+      Address relay,
+      long ticket,
+      Address to,
+      Duration timeout,
+      Function<Pipe, PipeListener> connected,
+      Consumer<Unreachable> failed);
+
+  /** Connects one caller that shows this ticket to {@code to}. False if there are too many. */
+  boolean allowRelay(long ticket, Address to);
+
   /** Runs {@code task} after {@code delay}, once the introduced pipes have been read again. */
   void later(Duration delay, Runnable task);
 
@@ -51,6 +69,7 @@ public interface Wire extends NetworkServices {
    */
   record Unreachable(String reason, boolean portClosed) {
     public static final Unreachable PORT_CLOSED = new Unreachable("connection refused", true);
+    public static final Unreachable NO_DETOUR = new Unreachable("no connection through a peer");
 
     public Unreachable(String reason) {
       this(reason, false);

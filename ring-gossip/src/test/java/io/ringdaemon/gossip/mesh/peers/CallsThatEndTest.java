@@ -42,7 +42,11 @@ class CallsThatEndTest {
       new Links(node.world(), wire, new MeshMetrics(Metrics.noop(), List::of), new Events());
   private final Probes probes =
       new Probes(
-          node.world(), links, new RoundTrips(node.world()), (address, began) -> {}, () -> {});
+          node.world(),
+          links,
+          new RoundTrips(node.world(), Duration.ofMillis(500)),
+          (address, began) -> {},
+          () -> {});
   private final Problems problems =
       new Problems(node.world(), TestMeshConfig.of("me", 1, "10.0.0.1", 1).build());
   private final DialBack dialBack = new DialBack(node.world(), links, probes, peers, problems);

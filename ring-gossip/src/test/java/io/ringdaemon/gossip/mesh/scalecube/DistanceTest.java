@@ -54,6 +54,20 @@ class DistanceTest {
     assertThat(near.mesh.problems()).isEmpty();
   }
 
+  /** A starved host answers some pings at once, and a distant one never does. */
+  @Test
+  void aPeerCountsAsDistantOnlyAfterTenMinutesWithoutAQuickAnswer() {
+    start(2, 500);
+
+    runWith(280);
+    assertThat(near.mesh.problems().toString())
+        .contains("n2 needs at least 280 ms", "overloaded")
+        .doesNotContain("ping_interval");
+
+    cluster.time.runFor(Duration.ofMinutes(8));
+    assertThat(near.mesh.problems().toString()).contains("memberlist.ping_interval: 1.2s");
+  }
+
   @ParameterizedTest
   @CsvSource({"160, 500", "280, 1200", "600, 2400"})
   void withTheAdvisedIntervalNobodyIsSuspected(int roundTrip, int interval) {

@@ -62,6 +62,12 @@ final class MemoryNetwork {
   /** Unlike {@link Weather}, it keeps each connection complete and in order. */
   PacketLoss loss = PacketLoss.NONE;
 
+  /** Whether a cut refuses new connections, as a firewall's REJECT does, or is silent. */
+  boolean rejects;
+
+  /** Whether an unknown name looks like an outage of the name service. */
+  boolean nameServiceFails;
+
   /** The work of a handshake on each of the two hosts. */
   Duration costOfConnection = Duration.ZERO;
 
@@ -155,10 +161,19 @@ final class MemoryNetwork {
     listening.values().forEach(wire -> wire.ends.forEach(end -> end.other = null));
   }
 
+  private boolean canConnect(String from, String to) {
+    return !cut.test(from, to)
+        && !cut.test(to, from)
+        && !closed.equals(to)
+        && !poweredOff.contains(to);
+  }
+
   /** One node's part of the network. */
   final class MemoryWire implements Wire {
     private final VirtualTime.Node loop;
     private final Set<End> ends = new LinkedHashSet<>();
+    private final List<End> relayed = new ArrayList<>();
+    private final Map<Long, Address> tickets = new LinkedHashMap<>();
     private @Nullable Function<Pipe, PipeListener> acceptor;
     private String address = "";
 
@@ -189,11 +204,11 @@ final class MemoryNetwork {
       dialed.add(target);
       callers.computeIfAbsent(target, any -> new LinkedHashSet<>()).add(address);
       Duration late = loss.delayOfConnect();
-      if (cut.test(address, target)
-          || late.compareTo(timeout) >= 0
-          || cut.test(target, address)
-          || closed.equals(target)
-          || poweredOff.contains(target)) {
+      if (rejects && cut.test(address, target)) {
+        time.after(LATENCY, () -> failed.accept(Unreachable.PORT_CLOSED));
+        return;
+      }
+      if (late.compareTo(timeout) >= 0 || !canConnect(address, target)) {
         time.after(
             timeout,
             () -> failed.accept(new Unreachable("no answer within " + timeout.toMillis() + " ms")));
@@ -207,17 +222,58 @@ final class MemoryNetwork {
               failed.accept(Unreachable.PORT_CLOSED);
               return;
             }
-            End near = new End(this, target, target);
-            End far = new End(there, address, target);
-            near.other = far;
-            far.other = near;
-            ends.add(near);
-            there.ends.add(far);
-            work(costOfConnection);
-            there.work(costOfConnection);
-            far.listener = there.acceptor.apply(far);
-            near.listener = connected.apply(near);
+            connect(there, null, connected);
           });
+    }
+
+    private void connect(
+        MemoryWire there, @Nullable MemoryWire relay, Function<Pipe, PipeListener> connected) {
+      End near = new End(this, there.address, there.address, relay);
+      End far = new End(there, address, there.address, relay);
+      near.other = far;
+      far.other = near;
+      ends.add(near);
+      there.ends.add(far);
+      if (relay != null) {
+        relay.relayed.removeIf(end -> end.ended);
+        relay.relayed.addAll(List.of(near, far));
+      }
+      work(costOfConnection);
+      there.work(costOfConnection);
+      far.listener = there.acceptor.apply(far);
+      near.listener = connected.apply(near);
+    }
+
+    @Override
+    public void dialThrough(
+        Address through,
+        long ticket,
+        Address to,
+        Duration timeout,
+        Function<Pipe, PipeListener> connected,
+        Consumer<Unreachable> failed) {
+      String via = through.toString();
+      boolean passes = canConnect(address, via) && canConnect(via, to.toString());
+      time.after(
+          passes ? LATENCY.multipliedBy(4) : timeout,
+          () -> {
+            MemoryWire relay = listening.get(via);
+            MemoryWire there = listening.get(to.toString());
+            if (passes
+                && relay != null
+                && there != null
+                && to.equals(relay.tickets.remove(ticket))) {
+              connect(there, relay, connected);
+            } else {
+              failed.accept(Unreachable.NO_DETOUR);
+            }
+          });
+    }
+
+    @Override
+    public boolean allowRelay(long ticket, Address to) {
+      tickets.put(ticket, to);
+      return true;
     }
 
     @Override
@@ -260,7 +316,8 @@ final class MemoryNetwork {
           delays.getOrDefault(name, LATENCY),
           () -> {
             if (answer == null) {
-              later.completeExceptionally(new DnsClient.UnknownNameException("no such name"));
+              later.completeExceptionally(
+                  new DnsClient.UnknownNameException("no such name", nameServiceFails));
             } else {
               later.complete(answer);
             }
@@ -299,6 +356,7 @@ final class MemoryNetwork {
     void crash() {
       listening.remove(address, this);
       List.copyOf(ends).forEach(End::end);
+      List.copyOf(relayed).forEach(End::end);
     }
 
     /** The host is gone: nobody closes anything. */
@@ -307,6 +365,7 @@ final class MemoryNetwork {
       listening.remove(address, this);
       ends.forEach(end -> end.other = null);
       ends.clear();
+      relayed.forEach(end -> end.other = null);
     }
   }
 
@@ -315,6 +374,7 @@ final class MemoryNetwork {
     private final MemoryWire owner;
     private final String remote;
     private final String dialed;
+    private final @Nullable MemoryWire relay;
     private Wire.@Nullable PipeListener listener;
     private @Nullable End other;
     private boolean ended;
@@ -322,7 +382,8 @@ final class MemoryNetwork {
     private long resumes; // when the next retransmission comes
     private long repaired; // when all packets that were lost by chance have been sent again
 
-    private End(MemoryWire owner, String remote, String dialed) {
+    private End(MemoryWire owner, String remote, String dialed, @Nullable MemoryWire relay) {
+      this.relay = relay;
       this.owner = owner;
       this.remote = remote;
       this.dialed = dialed;
@@ -362,7 +423,11 @@ final class MemoryNetwork {
     }
 
     private boolean lost(End to) {
-      boolean lost = cut.test(owner.address, to.owner.address) || closed.equals(dialed);
+      boolean isCut =
+          relay == null
+              ? cut.test(owner.address, to.owner.address)
+              : cut.test(owner.address, relay.address) || cut.test(relay.address, to.owner.address);
+      boolean lost = isCut || closed.equals(dialed);
       if (lost && cutAt == 0) {
         cutAt = time.nanoTime();
       } else if (!lost && cutAt != 0) {

@@ -161,7 +161,13 @@ class MeshChurnTest {
       MeshMetrics metrics = new MeshMetrics(Metrics.noop(), List::of);
       ScalecubeMetrics counters = new ScalecubeMetrics(Metrics.noop());
       Links links = new Links(world, wire, metrics, this);
-      probes = new Probes(world, links, new RoundTrips(world), (address, began) -> {}, () -> {});
+      probes =
+          new Probes(
+              world,
+              links,
+              new RoundTrips(world, Duration.ofMillis(500)),
+              (address, began) -> {},
+              () -> {});
       Fanout fanout = new Fanout(peers, new NodeLife("lone", 1), MeshRules.CURRENT, world);
       transport =
           new MeshTransport(

@@ -41,7 +41,11 @@ class PeerPingsTest {
       new Links(node.world(), wire, new MeshMetrics(Metrics.noop(), List::of), new Replies());
   private final Probes probes =
       new Probes(
-          node.world(), links, new RoundTrips(node.world()), (address, began) -> {}, () -> {});
+          node.world(),
+          links,
+          new RoundTrips(node.world(), Duration.ofMillis(500)),
+          (address, began) -> {},
+          () -> {});
   private final MeshTiming timing = new MeshTiming(Duration.ofSeconds(1));
   private final NodeLife self = new NodeLife("me", 1);
   private final Fanout fanout =

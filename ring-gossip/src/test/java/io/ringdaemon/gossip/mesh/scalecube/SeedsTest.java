@@ -117,7 +117,7 @@ class SeedsTest {
   }
 
   @Test
-  void whatTheNameServiceCanNoLongerSayKeepsItsLastAnswer() {
+  void aNameKeepsItsLastAddressesThroughAnOutageButNotWhenItIsGone() {
     Node node = cluster.start("n2", "n9.example:7946");
     Resolver resolver = new Resolver(node.loop.world(), node.wire);
     AtomicReference<Map<String, Resolver.Resolved>> found = new AtomicReference<>(Map.of());
@@ -128,11 +128,15 @@ class SeedsTest {
     ask.run();
     cluster.time.runFor(Duration.ofSeconds(1));
     cluster.network.forget("one");
+    cluster.network.nameServiceFails = true;
+    ask.run();
+    cluster.time.runFor(Duration.ofSeconds(1));
+    assertThat(found.get().get("dns+one:1").addresses()).containsExactly("10.0.0.1:1");
+    cluster.network.nameServiceFails = false;
     ask.run();
     cluster.time.runFor(Duration.ofSeconds(1));
     assertThat(found.get())
-        .containsExactly(
-            Map.entry("dns+one:1", new Resolver.Resolved(Set.of("10.0.0.1:1"), "no such name")));
+        .containsExactly(Map.entry("dns+one:1", new Resolver.Resolved(Set.of(), "no such name")));
     cluster.network.name("one", "10.0.0.2");
     ask.run();
     cluster.time.runFor(Duration.ofSeconds(1));

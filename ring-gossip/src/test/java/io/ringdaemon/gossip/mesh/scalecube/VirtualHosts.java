@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -93,6 +94,11 @@ public final class VirtualHosts {
   /** From now on nothing passes between these hosts and all others. */
   public void cutOff(Set<String> addresses) {
     network.cut((from, to) -> addresses.contains(from) != addresses.contains(to));
+  }
+
+  /** See {@link MemoryNetwork#cut}. */
+  public void cut(BiPredicate<String, String> cut) {
+    network.cut(cut);
   }
 
   /** See {@link MemoryNetwork#checksum}. */

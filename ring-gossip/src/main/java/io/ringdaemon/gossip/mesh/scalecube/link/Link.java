@@ -35,6 +35,8 @@ public final class Link {
     BULK,
     /** For one probe, which shows whether the peer or only the connection has stopped answering. */
     SPARE,
+    /** Always direct. It shows whether a broken path works again, and carries nothing. */
+    TRIAL,
     INBOUND
   }
 
@@ -66,6 +68,7 @@ public final class Link {
 
   final String address;
 
+  Optional<String> relay = Optional.empty(); // the address of the peer that it was dialed through
   State state;
   Wire.@Nullable Pipe pipe;
   @Nullable Hello peer; // known from OPEN on
@@ -93,6 +96,15 @@ public final class Link {
   /** The address dialed; for callers, the address of their socket. */
   public String address() {
     return address;
+  }
+
+  public Lane lane() {
+    return lane;
+  }
+
+  /** The address of the peer through which this node has dialed it; empty if it is direct. */
+  public Optional<String> relay() {
+    return relay;
   }
 
   /** When it was dialed or accepted, in the loop's nanoseconds. */

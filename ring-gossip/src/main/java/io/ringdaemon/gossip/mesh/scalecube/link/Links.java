@@ -25,14 +25,18 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All connections of this node: one for each {@link Link.Lane} to each peer that it sends to, and
  * those that peers opened. Connects when there is something to send, exchanges introductions, and
- * only then passes frames on.
+ * only then passes frames on. A connection is direct, unless its address has a {@linkplain #route
+ * relay}.
  *
  * <p><b>Threading:</b> confined to the loop; the wire hands over. <b>Time:</b> 1 s to connect, 3 s
  * for the handshake; connections unused for 10 minutes are closed. <b>Bounds:</b> 4,096 connections
@@ -71,6 +75,14 @@ public final class Links {
     /** The peer closed our connection for updates to it. */
     default void gossipConnectionLost(String address) {}
 
+    /** No connection could be made, so no handshake has begun. */
+    default void connectFailed(Link link) {}
+
+    /** Asks {@code relay} for a ticket to {@code address}. The answer is empty if it gives none. */
+    default void requestTicket(String relay, String address, Consumer<OptionalLong> answer) {
+      answer.accept(OptionalLong.empty());
+    }
+
     /** Connecting to an address failed, or the handshake did. */
     void unreachable(String address, Wire.Unreachable why);
 
@@ -90,6 +102,7 @@ public final class Links {
   private final Map<Key, Link> outbound = new LinkedHashMap<>();
   private final Set<Link> inbound = new LinkedHashSet<>();
   private final Set<Link> handshakes = new LinkedHashSet<>(); // callers, oldest first
+  private final Map<String, String> relays = new HashMap<>(); // by the address that they lead to
   private final AtomicLong unhandled = new AtomicLong(); // bytes that wait for the loop
   private @Nullable Hello ours;
   private boolean anyLabel;
@@ -170,6 +183,23 @@ public final class Links {
     drop(address, Link.Lane.MEMBERSHIP);
     drop(address, Link.Lane.GOSSIP);
     drop(address, Link.Lane.BULK);
+  }
+
+  /**
+   * From now on, connections to an address go through the peer at {@code relay}, or directly. If
+   * that is a change, those that are open are closed.
+   */
+  public void route(String address, Optional<String> relay) {
+    if (!relayTo(address).equals(relay)) {
+      relays.compute(address, (any, old) -> relay.orElse(null));
+      drop(address);
+      drop(address, Link.Lane.SPARE);
+    }
+  }
+
+  /** See {@link #route}. */
+  public Optional<String> relayTo(String address) {
+    return Optional.ofNullable(relays.get(address));
   }
 
   /** Closes one of our connections to an address. The next frame opens another. */
@@ -273,15 +303,30 @@ public final class Links {
     Link link = new Link(lane, address, Link.State.DIALING, world.nanoTime(), unhandled);
     outbound.put(new Key(address, lane), link);
     count();
-    wire.dial(
-        to.get(),
-        CONNECT_TIMEOUT,
+    link.relay = lane == Link.Lane.TRIAL ? Optional.empty() : relayTo(address);
+    dial(link, to.get());
+    return Optional.of(link);
+  }
+
+  private void dial(Link link, Address to) {
+    Function<Wire.Pipe, Wire.PipeListener> connected =
         pipe -> {
           world.loop().execute(() -> connected(link, pipe));
           return listener(link, pipe);
-        },
-        why -> world.loop().execute(() -> failed(link, why)));
-    return Optional.of(link);
+        };
+    Consumer<Wire.Unreachable> failed = why -> world.loop().execute(() -> failed(link, why));
+    Address relay = link.relay.flatMap(Address::canonical).orElse(null);
+    if (relay == null) {
+      wire.dial(to, CONNECT_TIMEOUT, connected, failed);
+      return;
+    }
+    events.requestTicket(
+        relay.toString(),
+        link.address,
+        answer ->
+            answer.ifPresentOrElse(
+                ticket -> wire.dialThrough(relay, ticket, to, CONNECT_TIMEOUT, connected, failed),
+                () -> failed.accept(Wire.Unreachable.NO_DETOUR)));
   }
 
   private void connected(Link link, Wire.Pipe pipe) {
@@ -291,7 +336,8 @@ public final class Links {
       return;
     }
     link.state = Link.State.GREETING;
-    link.greet(Frame.newBuilder().setHello(ours).build());
+    link.greet(
+        Frame.newBuilder().setHello(ours.toBuilder().setRelay(link.relay.orElse(""))).build());
     await(link);
   }
 
@@ -313,8 +359,15 @@ public final class Links {
   }
 
   private void failed(Link link, Wire.Unreachable why) {
-    if (close(link) && link.outbound()) {
+    boolean wasDialing = link.state == Link.State.DIALING;
+    if (!close(link) || !link.outbound()) {
+      return;
+    }
+    if (link.lane != Link.Lane.TRIAL) {
       events.unreachable(link.address, why);
+    }
+    if (wasDialing) {
+      events.connectFailed(link);
     }
   }
 

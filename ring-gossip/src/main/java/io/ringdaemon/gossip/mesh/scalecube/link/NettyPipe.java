@@ -46,6 +46,7 @@ final class NettyPipe extends SimpleChannelInboundHandler<byte[]> implements Wir
   private final Function<Wire.Pipe, Wire.PipeListener> owner;
   private Wire.@Nullable PipeListener listener; // set before the move
   private boolean broken;
+  private volatile boolean givenUp;
   private final AtomicBoolean closed = new AtomicBoolean();
   private final Queue<Runnable> postponed =
       new ArrayDeque<>(); // guarded by this, like the next two
@@ -81,6 +82,12 @@ final class NettyPipe extends SimpleChannelInboundHandler<byte[]> implements Wir
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
+    reportClosed();
+  }
+
+  /** The caller has a ticket for another member. For its owner, this connection has ended. */
+  void giveUpChannel() {
+    givenUp = true;
     reportClosed();
   }
 
@@ -159,7 +166,9 @@ final class NettyPipe extends SimpleChannelInboundHandler<byte[]> implements Wir
 
   @Override
   public void close() {
-    run(this::closeAfterWrites, 0);
+    if (!givenUp) {
+      run(this::closeAfterWrites, 0);
+    }
   }
 
   private void closeAfterWrites() {

@@ -5,6 +5,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -51,6 +52,7 @@ public final class NettyWire extends NettyNetwork implements Wire {
   private final FrameReader.Memory unfinished = new FrameReader.Memory();
   private final AtomicLong unsent = new AtomicLong();
 
+  private final NettyRelay relay = new NettyRelay(group, () -> dialer(Links.CONNECT_TIMEOUT));
   private volatile Credentials credentials = new Credentials.None();
 
   /** Unless {@code loop} is an {@link IoLoop}, the I/O thread takes its place. */
@@ -101,18 +103,36 @@ public final class NettyWire extends NettyNetwork implements Wire {
       Duration timeout,
       Function<Pipe, PipeListener> connected,
       Consumer<Unreachable> failed) {
+    connect(
+        to, timeout, frames(connected, Side.DIALER, to.ip().getHostAddress(), to.port()), failed);
+  }
+
+  @Override
+  public void dialThrough(
+      Address through,
+      long ticket,
+      Address to,
+      Duration timeout,
+      Function<Pipe, PipeListener> connected,
+      Consumer<Unreachable> failed) {
+    Consumer<Channel> begin =
+        channel ->
+            channel
+                .pipeline()
+                .addLast(frames(connected, Side.DIALER, to.ip().getHostAddress(), to.port()))
+                .fireChannelActive();
+    Runnable fail = () -> failed.accept(Unreachable.NO_DETOUR);
+    connect(through, timeout, NettyRelay.caller(ticket, timeout, begin, fail), why -> fail.run());
+  }
+
+  private void connect(
+      Address to, Duration timeout, ChannelHandler handler, Consumer<Unreachable> failed) {
     if (closing.get()) {
       failed.accept(new Unreachable("stopped"));
       return;
     }
-    new Bootstrap()
-        .group(group)
-        .channel(NioSocketChannel.class)
-        .option(ChannelOption.TCP_NODELAY, true)
-        .option(ChannelOption.SO_KEEPALIVE, true)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
-        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, marks())
-        .handler(frames(connected, Side.DIALER, to.ip().getHostAddress(), to.port()))
+    dialer(timeout)
+        .handler(handler)
         .connect(new InetSocketAddress(to.ip(), to.port()))
         .addListener(
             done -> {
@@ -120,6 +140,21 @@ public final class NettyWire extends NettyNetwork implements Wire {
                 failed.accept(unreachable(done.cause(), timeout));
               }
             });
+  }
+
+  private Bootstrap dialer(Duration timeout) {
+    return new Bootstrap()
+        .group(group)
+        .channel(NioSocketChannel.class)
+        .option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.SO_KEEPALIVE, true)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
+        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, marks());
+  }
+
+  @Override
+  public boolean allowRelay(long ticket, Address to) {
+    return !closing.get() && relay.allow(ticket, to);
   }
 
   @Override
@@ -141,6 +176,9 @@ public final class NettyWire extends NettyNetwork implements Wire {
             .config()
             .setRecvByteBufAllocator(
                 new AdaptiveRecvByteBufAllocator(64, 2048, 8 << 10).maxMessagesPerRead(1));
+        if (side == Side.ACCEPTOR) {
+          channel.pipeline().addLast(relay.ticketReader());
+        }
         Credentials used = credentials;
         Duration tlsTimeout = Links.HANDSHAKE_TIMEOUT.plusSeconds(1); // so that Links reports it
         TlsPipeline.prepare(channel.pipeline(), used, side, host, port, tlsTimeout, handshakes);

@@ -72,8 +72,27 @@ public final class SealedWire implements Wire {
       Duration timeout,
       Function<Pipe, PipeListener> connected,
       Consumer<Unreachable> failed) {
-    wire.dial(
-        to, timeout, pipe -> new SealedPipe(pipe, Side.DIALER).greet().owned(connected), failed);
+    wire.dial(to, timeout, sealed(connected), failed);
+  }
+
+  @Override
+  public void dialThrough(
+      Address relay,
+      long ticket,
+      Address to,
+      Duration timeout,
+      Function<Pipe, PipeListener> connected,
+      Consumer<Unreachable> failed) {
+    wire.dialThrough(relay, ticket, to, timeout, sealed(connected), failed);
+  }
+
+  private Function<Pipe, PipeListener> sealed(Function<Pipe, PipeListener> connected) {
+    return pipe -> new SealedPipe(pipe, Side.DIALER).greet().owned(connected);
+  }
+
+  @Override
+  public boolean allowRelay(long ticket, Address to) {
+    return wire.allowRelay(ticket, to);
   }
 
   @Override

@@ -126,6 +126,22 @@ public final class TestWire implements Wire {
   }
 
   @Override
+  public void dialThrough(
+      Address relay,
+      long ticket,
+      Address to,
+      Duration timeout,
+      Function<Pipe, PipeListener> connected,
+      Consumer<Unreachable> failed) {
+    failed.accept(Unreachable.NO_DETOUR);
+  }
+
+  @Override
+  public boolean allowRelay(long ticket, Address to) {
+    return false;
+  }
+
+  @Override
   public void dial(
       Address to,
       Duration timeout,

@@ -1,0 +1,116 @@
+package io.ringdaemon.gossip.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.change.Change;
+import io.ringdaemon.command.Result;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Paths break on a {@link RealMesh}, and then each host restarts. After each step all nodes must
+ * come to rest with one ring and one leader, and the ends of each broken path must warn.
+ *
+ * @param early whether the paths are broken before the cluster forms
+ * @param oneWay whether packets still pass in one direction
+ */
+record BrokenPathStory(BrokenPaths paths, boolean early, boolean oneWay, boolean voters) {
+  private static final Duration SETTLING = Duration.ofSeconds(20);
+  private static final Duration REST = Duration.ofSeconds(15);
+
+  /** For each network of so many hosts, all eight stories. */
+  static List<BrokenPathStory> all(int count) {
+    List<BrokenPathStory> all = new ArrayList<>();
+    for (BrokenPaths paths : BrokenPaths.all(count)) {
+      for (int bits = 0; bits < 8; bits++) {
+        all.add(new BrokenPathStory(paths, (bits & 1) > 0, (bits & 2) > 0, (bits & 4) > 0));
+      }
+    }
+    return all;
+  }
+
+  void play(Simulation sim) {
+    List<String> hosts = paths.hosts();
+    RealMesh mesh = new RealMesh(sim, hosts);
+    sim.network = mesh;
+    sim.voters = voters ? hosts.subList(0, 3) : List.of();
+    if (!early) {
+      hosts.forEach(sim::start);
+      sim.runUntil(SETTLING, "all agree", sim::converged);
+    }
+    sim.tell("breaks " + paths.broken());
+    mesh.breakPaths(paths.broken(), oneWay);
+    if (early) {
+      hosts.forEach(sim::start);
+    }
+    assertAtRest(sim, mesh);
+
+    for (String host : hosts) {
+      sim.tell("restarts " + host);
+      mesh.kill(host);
+      sim.runFor(Duration.ofMillis(sim.chance().nextInt(200, 6_000)));
+      sim.start(host);
+      assertAtRest(sim, mesh);
+    }
+
+    sim.endsWell();
+    assertThat(hosts).allSatisfy(host -> assertThat(warnings(mesh, host)).isEmpty());
+    assertThat(mesh.failures()).as("exceptions in the meshes; see the log").isZero();
+  }
+
+  private void assertAtRest(Simulation sim, RealMesh mesh) {
+    boolean oneDetourIsEnough = paths.allReachEachOther(1);
+    sim.runFor(SETTLING);
+    sim.runUntil(
+        oneDetourIsEnough ? Duration.ZERO : Duration.ofMinutes(1), "all agree", sim::converged);
+    SimNode leader = sim.node(sim.agreedLeader().orElseThrow());
+    long epoch = leader.leadership().epoch();
+    Runnable endCheck =
+        sim.afterEachEvent(
+            node -> {
+              if (node.leads() != node.equals(leader) || node.leadership().epoch() != epoch) {
+                throw new AssertionError("the lead has changed at " + node);
+              }
+              if (node.ring().instances().stream().filter(it -> !it.health().down()).count()
+                  != paths.hosts().size()) {
+                throw new AssertionError("keys have moved at " + node);
+              }
+            });
+    sim.runFor(REST);
+    endCheck.run();
+
+    for (BrokenPaths.Path path : paths.broken()) {
+      assertWarns(mesh, path.from(), path.to());
+      assertWarns(mesh, path.to(), path.from());
+    }
+    if (oneDetourIsEnough) {
+      sim.running().forEach(node -> assertReachesTheLeader(sim, node));
+    }
+  }
+
+  private void assertWarns(RealMesh mesh, String host, String peer) {
+    String outcome = paths.reaches(host, peer, 1) ? "go through n-" : "no peer can";
+    assertThat(warnings(mesh, host))
+        .as("the warnings of %s", host)
+        .anyMatch(line -> line.contains(peer) && line.contains(outcome));
+  }
+
+  private static List<String> warnings(RealMesh mesh, String host) {
+    return mesh.of(host).problems().stream().filter(it -> it.contains("can't connect")).toList();
+  }
+
+  /** Only the leader executes a change. One that doesn't reach it gets no answer in time. */
+  private static void assertReachesTheLeader(Simulation sim, SimNode node) {
+    List<Result.Outcome> outcomes = new ArrayList<>();
+    Change change = new Change.SetReadOnly(node.name(), false);
+    node.loop()
+        .execute(
+            () ->
+                node.member()
+                    .change(change, "", List.of(), "test")
+                    .thenAccept(result -> outcomes.add(result.outcome())));
+    sim.runFor(Duration.ofMillis(200));
+    assertThat(outcomes).as("a change at %s", node).containsExactly(Result.Outcome.DONE);
+  }
+}
