@@ -10,13 +10,16 @@ import java.util.Map;
 /**
  * Addresses and names of peers that disappeared without a goodbye, to be contacted again. Without
  * this, two halves of a cluster that removed each other would never meet again. Also knows whether
- * a third of the peers was lost within the last minute. Pure. <b>Bounds:</b> the newest 256, for 24
- * hours.
+ * a third of the peers was lost within a minute lately, as in a split. Pure. <b>Bounds:</b> the
+ * newest 256, for 24 hours.
  */
 final class LostPeers {
   static final int MAX = 256;
   private static final long RETENTION = Duration.ofHours(24).toNanos();
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();
+
+  /** A split of five minutes still counts as recent when it is repaired. */
+  private static final long RECENT = Duration.ofMinutes(6).toNanos();
 
   private record Lost(String name, long since) {}
 
@@ -35,7 +38,7 @@ final class LostPeers {
     }
     if (losses.size() * 3 >= losses.size() + left) {
       everLostMany = true;
-      lostManyUntil = now + MINUTE;
+      lostManyUntil = now + RECENT;
     }
   }
 
@@ -46,6 +49,11 @@ final class LostPeers {
 
   boolean lostMany(long now) {
     return everLostMany && now < lostManyUntil;
+  }
+
+  boolean isRecent(String address, long now) {
+    Lost lost = byAddress.get(address);
+    return lost != null && now - lost.since < RECENT;
   }
 
   /** The names of the nodes, by address. */

@@ -20,12 +20,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Contacts addresses that the engine never tries again: seeds that were down, and peers that were
  * removed. Each time it picks up to three addresses that no reachable peer has, from the seeds, the
- * addresses joined by hand, the lost peers, and those remembered on disk. One contact is enough to
- * join two halves of a cluster, because they exchange all their members. It would also join two
- * clusters. So a peer is only contacted if the node at its address still has its name: Kubernetes
- * gives old addresses to other pods.
+ * addresses joined by hand, the lost peers, and those remembered on disk, and its {@linkplain
+ * #shareOf share} of the peers that may be cut off. One contact is enough to join two halves of a
+ * cluster, because they exchange all their members. It would also join two clusters. So a peer is
+ * only contacted if the node at its address still has its name: Kubernetes gives old addresses to
+ * other pods.
  *
- * <p><b>Time:</b> every rejoin interval ± 10 %; every 5 s while alone, or in the minute after
+ * <p><b>Time:</b> every rejoin interval ± 10 %; every 5 s while alone, or for six minutes after
  * losing a third of the peers; when alone, the first attempts come after 0.2, 0.4, 0.8 … s.
  * Confined to the loop. <b>Bounds:</b> 256 joined, lost and remembered addresses each.
  */
@@ -34,6 +35,7 @@ final class Rejoin {
   private static final long TRY_OWN_AGAIN = Duration.ofMinutes(1).toNanos();
   private static final long FIRST_MILLIS = 200;
   private static final int CONTACTS_PER_ATTEMPT = 3;
+  private static final double MIN_JITTER = 0.9;
   private static final int MAX_JOINED = 256;
   private static final Resolver.Resolved NOT_RESOLVED = new Resolver.Resolved(Set.of(), "");
 
@@ -67,6 +69,7 @@ final class Rejoin {
   private boolean stopped;
   private boolean pausedBefore;
   private long lastPause;
+  private long lastSweep; // when all addresses were last considered
 
   Rejoin(
       World world,
@@ -89,6 +92,7 @@ final class Rejoin {
         .limit(LostPeers.MAX)
         .forEach(address -> names.put(address, saved.names().getOrDefault(address, "")));
     remembered = names;
+    lastSweep = world.nanoTime();
     schedule();
   }
 
@@ -217,7 +221,7 @@ final class Rejoin {
     if (alone || lost.lostMany(world.nanoTime())) {
       return SHORT_INTERVAL;
     }
-    double jitter = 0.9 + 0.2 * world.chance().nextDouble();
+    double jitter = MIN_JITTER + 2 * (1 - MIN_JITTER) * world.chance().nextDouble();
     return Duration.ofNanos((long) (config.rejoinInterval().toNanos() * jitter));
   }
 
@@ -263,9 +267,29 @@ final class Rejoin {
             .limit(others.isEmpty() ? CONTACTS_PER_ATTEMPT : CONTACTS_PER_ATTEMPT - 1)
             .toList();
     seeds.forEach(contacts::seed);
-    others.stream()
-        .limit(CONTACTS_PER_ATTEMPT - seeds.size())
-        .forEach(address -> contacts.peer(address, names.getOrDefault(address, "")));
+    Set<String> chosen = new LinkedHashSet<>(shareOf(mayBeCutOff(others)));
+    others.stream().limit(CONTACTS_PER_ATTEMPT - seeds.size()).forEach(chosen::add);
+    chosen.forEach(address -> contacts.peer(address, names.getOrDefault(address, "")));
+  }
+
+  /** Once in each rejoin interval all addresses, and in between those that were lost lately. */
+  private List<String> mayBeCutOff(List<String> addresses) {
+    long now = world.nanoTime();
+    if (now - lastSweep >= config.rejoinInterval().toNanos() * MIN_JITTER) {
+      lastSweep = now;
+      return addresses;
+    }
+    return addresses.stream().filter(address -> lost.isRecent(address, now)).toList();
+  }
+
+  /**
+   * The other side of a split may be one among a hundred addresses of hosts that are gone. So the
+   * nodes of this side share the work, and together call each address about twice.
+   */
+  private List<String> shareOf(List<String> shuffled) {
+    int nodes = 1 + peers.reachable();
+    return shuffled.subList(
+        0, Math.min(shuffled.size(), (2 * shuffled.size() + nodes - 1) / nodes));
   }
 
   private static void shuffle(List<String> list, RandomGenerator chance) {

@@ -25,9 +25,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.random.RandomGenerator;
 
 /**
- * Resolves {@link Seed}s to addresses, anew for each call. If a name can't be resolved now, its
- * last addresses are used, as in dskit. A slow name doesn't delay the others; its answer is used in
- * the next call.
+ * Resolves {@link Seed}s to addresses, anew for each call. If the name service fails, a name's last
+ * addresses are used, as in dskit. A slow name doesn't delay the others; its answer is used in the
+ * next call.
  *
  * <p>Confined to the loop. <b>Time:</b> 1 s; a name is never resolved twice at the same time.
  * <b>Bounds:</b> 1,000 addresses per seed; 10 random targets of an SRV answer; the last answers of
@@ -140,10 +140,19 @@ public final class Resolver {
           cause instanceof DnsClient.UnknownNameException unknown
               ? String.valueOf(unknown.getMessage())
               : cause == null ? "none of its addresses can be reached" : cause.toString();
+      // The addresses of a name that is gone may belong to another cluster by now.
+      boolean isGone = cause instanceof DnsClient.UnknownNameException it && !it.isOutage();
       results.merge(
-          text, new Resolved(Set.of(), why), (last, none) -> new Resolved(last.addresses(), why));
+          text,
+          new Resolved(Set.of(), why),
+          (last, none) -> isGone ? none : new Resolved(last.addresses(), why));
     }
     open.complete(null);
+  }
+
+  /** Java reports EAI_AGAIN only by its text, which is one of these with glibc and with musl. */
+  private static boolean isOutage(Exception failure) {
+    return String.valueOf(failure.getMessage()).matches(".*(Temporary failure|Try again).*");
   }
 
   private CompletionStage<Set<String>> lookup(Seed seed) {
@@ -175,7 +184,8 @@ public final class Resolver {
           try {
             answer.complete(List.of(network.lookup(name)));
           } catch (UnknownHostException | SecurityException e) {
-            answer.completeExceptionally(new DnsClient.UnknownNameException("unknown host"));
+            answer.completeExceptionally(
+                new DnsClient.UnknownNameException("unknown host", isOutage(e)));
           }
           world
               .loop()
@@ -257,7 +267,7 @@ public final class Resolver {
       open--;
       if (open == 0 && found.isEmpty()) {
         all.completeExceptionally(
-            new DnsClient.UnknownNameException("none of its targets has an address"));
+            new DnsClient.UnknownNameException("none of its targets has an address", true));
       } else if (open == 0) {
         all.complete(found);
       }

@@ -25,8 +25,21 @@ public interface DnsClient {
   final class UnknownNameException extends Exception {
     private static final long serialVersionUID = 1;
 
+    private final boolean isOutage;
+
+    /** The name service has answered that there is no such name or record. */
     public UnknownNameException(String why) {
+      this(why, false);
+    }
+
+    public UnknownNameException(String why, boolean isOutage) {
       super(why);
+      this.isOutage = isOutage;
+    }
+
+    /** Whether the lookup itself has failed, so that the name may still exist. */
+    public boolean isOutage() {
+      return isOutage;
     }
   }
 }

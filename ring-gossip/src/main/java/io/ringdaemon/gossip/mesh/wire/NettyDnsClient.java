@@ -92,7 +92,7 @@ final class NettyDnsClient implements DnsClient {
           .addListener(
               (Future<R> done) -> {
                 if (!done.isSuccess()) {
-                  answer.completeExceptionally(new UnknownNameException(describe(done.cause())));
+                  answer.completeExceptionally(explain(done.cause()));
                   return;
                 }
                 List<T> found = read.apply(done.getNow());
@@ -103,7 +103,7 @@ final class NettyDnsClient implements DnsClient {
                 }
               });
     } catch (RuntimeException e) { // closed, or an invalid name
-      answer.completeExceptionally(new UnknownNameException(String.valueOf(e.getMessage())));
+      answer.completeExceptionally(new UnknownNameException(String.valueOf(e.getMessage()), true));
     }
     return answer;
   }
@@ -157,17 +157,19 @@ final class NettyDnsClient implements DnsClient {
     }
   }
 
-  private static String describe(Throwable failure) {
+  private static UnknownNameException explain(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof DnsNameResolverTimeoutException) {
-        return "the name server doesn't answer";
+        return new UnknownNameException("the name server doesn't answer", true);
       }
       if (cause instanceof DnsErrorCauseException error) {
         String code = error.getCode().toString().toLowerCase(Locale.ROOT);
-        return code.startsWith("nxdomain") ? "no such name" : "the name server says " + code;
+        return code.startsWith("nxdomain")
+            ? new UnknownNameException("no such name")
+            : new UnknownNameException("the name server says " + code, true);
       }
     }
-    return "no such name";
+    return new UnknownNameException("no such name");
   }
 
   private static List<InetSocketAddress> servers(String property) {

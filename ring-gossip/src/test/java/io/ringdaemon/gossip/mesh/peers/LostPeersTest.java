@@ -37,6 +37,7 @@ class LostPeersTest {
     assertThat(lost.lostMany(SECOND)).isFalse();
     lost.lost("10.0.0.1:2", "b", 4, SECOND);
     assertThat(lost.lostMany(2 * SECOND)).isTrue();
-    assertThat(lost.lostMany(62 * SECOND)).isFalse();
+    assertThat(lost.lostMany(360 * SECOND)).isTrue();
+    assertThat(lost.lostMany(362 * SECOND)).isFalse();
   }
 }
