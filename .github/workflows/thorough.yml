@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, jdks, stalls, upgrades, seeds, nodes, mesh, size, daemons, referee, weights, two, locks, etcd, consul, etcd-tls, votes, paths, jobs, spring, node, targets, routing, fuzz, interop, clients, packages, chart]
+        part: [tests, jdks, stalls, upgrades, seeds, nodes, mesh, networks, size, daemons, referee, weights, two, five, locks, etcd, consul, etcd-tls, votes, paths, jobs, spring, node, targets, routing, fuzz, interop, clients, packages, chart]
         include:
           - {part: jobs, packages: cron}
           - {part: targets, packages: victoria-metrics}

@@ -38,16 +38,20 @@ def main() -> None:
     parser.add_argument("--locks", action="store_true", help="also \"consul lock\", Patroni's client, and the check of linearizability")
     parser.add_argument("--weights", action="store_true", help="the pool has weights and a join delay; new weights or a pause follow each event")
     parser.add_argument("--two-hosts", action="store_true", help="instead of three voters; the rules are weaker")
+    parser.add_argument("--five-hosts", action="store_true", help="also without voters, as the daemon's defaults have it")
     parser.add_argument("--store", choices=["etcd", "consul"], help="three members of it, instead of voters")
     parser.add_argument("--current-etcd", action="store_true", help="that of scripts/dev/partners, instead of the installed one")
     parser.add_argument("--tls", action="store_true", help="etcd and its clients have certificates")
     options = parser.parse_args()
-    if options.two_hosts and options.store:
-        parser.error("a store gets three hosts, so leave out --two-hosts")
+    if options.two_hosts and options.five_hosts:
+        parser.error("choose one of --two-hosts and --five-hosts")
+    hosts = 2 if options.two_hosts else 5 if options.five_hosts else 3
+    if hosts != 3 and options.store:
+        parser.error("a store gets three hosts, so leave out --two-hosts and --five-hosts")
     if (options.current_etcd or options.tls) and options.store != "etcd":
         parser.error("--current-etcd and --tls need --store etcd")
-    if options.two_hosts and (options.locks or options.fallbacks):
-        parser.error("the rules for --locks and --fallbacks need voters, so leave out --two-hosts")
+    if hosts != 3 and (options.locks or options.fallbacks):
+        parser.error("the rules for --locks and --fallbacks need voters, so leave out --two-hosts and --five-hosts")
 
     def may_draw(names: set[str]) -> bool:
         return bool(names.intersection(options.events) if options.events else names.difference(options.without))
@@ -55,8 +59,8 @@ def main() -> None:
     own_clocks = may_draw(CLOCK_EVENTS)
     stale_reads = bool(options.store) and may_draw({"move-jobs", "older-daemon"})
     store = {"etcd": Etcd(options.current_etcd, options.tls), "consul": Consul()}.get(options.store)
-    has_voters = not (options.two_hosts or store)
-    setup = Setup(options.patience, has_voters, store, options.fallbacks, options.locks, own_clocks, options.defaults, options.weights, stale_reads)
+    has_voters = hosts == 3 and not store
+    setup = Setup(hosts, options.patience, has_voters, store, options.fallbacks, options.locks, own_clocks, options.defaults, options.weights, stale_reads)
     chance, cluster = random.Random(options.seed), Cluster(setup)
     events = StoreEvents(cluster, chance, store) if store else Events(cluster, chance)
     by_name = events.by_name | {FIRST_EVENT: cluster.freeze_work, "load": events.load}
@@ -101,7 +105,7 @@ def main() -> None:
     )
     if options.locks:
         say(f"{history.outcomes.total()} requests were linearizable: {dict(history.outcomes)}")
-    if options.two_hosts:
+    if setup.can_split:
         say(f"{rules.begins_in_splits} tasks began under the weaker rules of a split")
 
 

@@ -1,4 +1,4 @@
-"""The referee's cluster: three hosts with voters or a store, or two without. They run all kinds of work.
+"""The referee's cluster: three hosts with voters or a store, or two or five without. They run all kinds of work.
 This also says what must be true of them once the faults have ended."""
 
 import json
@@ -59,6 +59,7 @@ class BrokenPromise(Exception):
 
 
 class Setup(NamedTuple):
+    hosts: int
     patience: int
     has_voters: bool
     store: Store | None
@@ -120,10 +121,11 @@ class Cluster:
 
     def _form(self, seconds_ago: int = 0) -> None:
         """Sets up new hosts with "init"."""
-        first, *others = self.hosts = [RefereeHost() for _ in range(2 if self.setup.can_split else 3)]
+        first, *others = self.hosts = [RefereeHost() for _ in range(self.setup.hosts)]
         for host in self.hosts:
             host.set_past(seconds_ago)
-        options = ["--hosts=" + ",".join(it.ip for it in self.hosts)]
+        named = self.hosts[:2] if self.setup.can_split else self.hosts  # "init" makes voters of three or more
+        options = ["--hosts=" + ",".join(it.ip for it in named)]
         if store := self.setup.store:
             store.connect(first)
             options = [*store.init_options(), f"--store-prefix=cluster-{first.name}/"]

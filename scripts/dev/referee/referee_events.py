@@ -110,6 +110,8 @@ class Events:
             "clock-ahead": lambda: self.jump_clocks(1),
             "clock-behind": lambda: self.jump_clocks(-1),
         }
+        if cluster.setup.hosts > 2:
+            self.by_name["broken-paths"] = self.broken_paths
         if cluster.setup.has_voters:
             self.by_name |= {"replace-voter": self.replace_host, "wipe-two": self.wipe_two}
         if cluster.setup.has_voters and cluster.setup.has_weights:
@@ -162,6 +164,44 @@ class Events:
             cluster.repair()
             cluster.await_work()
 
+    def broken_paths(self) -> None:
+        """One host still reaches all others, so this is no split: all rules hold, also without voters."""
+        cluster = self._cluster
+        victim = self._victim()
+        hub = self._chance.choice(self._others(victim))
+        pairs = list(itertools.combinations(self._others(hub), 2))
+        first = self._chance.choice([it for it in pairs if victim in it])
+        broken = [it for it in pairs if it == first or self._chance.random() < 0.3]
+        for pair in broken:
+            one, other = self._chance.sample(pair, 2)
+            is_one_way = self._chance.random() < 0.5
+            say(f"  drops the packets from {one.name} to {other.name}{'' if is_one_way else ', and back'}")
+            other.drop(f"ip saddr {one.ip}")
+            if not is_one_way:
+                one.drop(f"ip saddr {other.ip}")
+
+        def without_detour() -> str:
+            for host, peer in (it for pair in broken for it in (pair, pair[::-1])):
+                if not any(it["name"] == peer.name and it.get("reachedThrough") for it in host.get("/members").get("members", [])):
+                    return f"{host.name} has no detour to {peer.name}"
+                if not any(re.search(rf"can't connect to .*\b{peer.name}\b.* go through", it["what"]) for it in warnings_in(host.get("/health"))):
+                    return f"{host.name} doesn't warn of its path to {peer.name}"
+            return ""
+
+        for host in first:
+            cluster.wait_out(without_detour)
+            say(f"  restarts {host.name}")
+            host.stop("daemon", self._chance.choice([signal.SIGUSR1, signal.SIGKILL]))
+            host.run_daemon()
+        cluster.wait_out(without_detour)
+        for host in first:
+            cluster.edit(host, cluster.items)
+        cluster.await_work()
+        with cluster.undisturbed():
+            cluster.pause(20)
+        if len(views := {host.get("/rings/default")["hash"] for host in cluster.hosts}) > 1:
+            raise BrokenPromise(f"the hosts have different rings: {views}")
+
     def cut_holder(self) -> None:
         """Until its session and lock-delay are over. "consul lock" learns of that only from its blocking query."""
         for host, _ in self._holders("consul"):
@@ -175,7 +215,7 @@ class Events:
         say(f"  moves {host.name} {round_trip} ms away")
         self._cluster.split()
         host.slow_link(round_trip)
-        self._cluster.wait_out(lambda: "" if "memberlist.ping_interval" in str(host.get("/health")) else "no warning names the distance")
+        self._cluster.wait_out(lambda: "" if re.search("ping_interval|to answer a ping", str(host.get("/health"))) else "no warning names the delay")
         self._cluster.await_work()
 
     def thin_link(self) -> None:
