@@ -30,7 +30,8 @@ record BrokenPathStory(BrokenPaths paths, boolean early, boolean oneWay, boolean
     return all;
   }
 
-  void play(Simulation sim) {
+  /** Starts the hosts, and breaks the paths. */
+  RealMesh begin(Simulation sim) {
     List<String> hosts = paths.hosts();
     RealMesh mesh = new RealMesh(sim, hosts);
     sim.network = mesh;
@@ -44,6 +45,12 @@ record BrokenPathStory(BrokenPaths paths, boolean early, boolean oneWay, boolean
     if (early) {
       hosts.forEach(sim::start);
     }
+    return mesh;
+  }
+
+  void play(Simulation sim) {
+    List<String> hosts = paths.hosts();
+    RealMesh mesh = begin(sim);
     assertAtRest(sim, mesh);
 
     for (String host : hosts) {
@@ -64,6 +71,15 @@ record BrokenPathStory(BrokenPaths paths, boolean early, boolean oneWay, boolean
     sim.runFor(SETTLING);
     sim.runUntil(
         oneDetourIsEnough ? Duration.ZERO : Duration.ofMinutes(1), "all agree", sim::converged);
+    assertSteady(sim, paths.hosts().size());
+    assertWarnings(mesh);
+    if (oneDetourIsEnough) {
+      sim.running().forEach(node -> assertReachesTheLeader(sim, node));
+    }
+  }
+
+  /** For a while, all nodes keep one leader, and see so many healthy instances. */
+  static void assertSteady(Simulation sim, int healthy) {
     SimNode leader = sim.node(sim.agreedLeader().orElseThrow());
     long epoch = leader.leadership().epoch();
     Runnable endCheck =
@@ -72,20 +88,19 @@ record BrokenPathStory(BrokenPaths paths, boolean early, boolean oneWay, boolean
               if (node.leads() != node.equals(leader) || node.leadership().epoch() != epoch) {
                 throw new AssertionError("the lead has changed at " + node);
               }
-              if (node.ring().instances().stream().filter(it -> !it.health().down()).count()
-                  != paths.hosts().size()) {
+              if (node.ring().instances().stream().filter(it -> it.health().healthy()).count()
+                  != healthy) {
                 throw new AssertionError("keys have moved at " + node);
               }
             });
     sim.runFor(REST);
     endCheck.run();
+  }
 
+  void assertWarnings(RealMesh mesh) {
     for (BrokenPaths.Path path : paths.broken()) {
       assertWarns(mesh, path.from(), path.to());
       assertWarns(mesh, path.to(), path.from());
-    }
-    if (oneDetourIsEnough) {
-      sim.running().forEach(node -> assertReachesTheLeader(sim, node));
     }
   }
 

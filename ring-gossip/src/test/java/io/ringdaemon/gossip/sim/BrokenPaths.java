@@ -33,6 +33,18 @@ record BrokenPaths(List<String> hosts, List<Path> broken) {
         .toList();
   }
 
+  /** Each host only reaches its neighbours. */
+  static BrokenPaths chain(int count) {
+    List<String> hosts = Simulation.names(count);
+    List<Path> broken = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      for (int j = i + 2; j < count; j++) {
+        broken.add(new Path(hosts.get(i), hosts.get(j)));
+      }
+    }
+    return new BrokenPaths(hosts, broken);
+  }
+
   boolean works(String a, String b) {
     return !broken.contains(new Path(a, b)) && !broken.contains(new Path(b, a));
   }

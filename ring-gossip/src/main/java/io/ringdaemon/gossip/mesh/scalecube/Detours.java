@@ -89,6 +89,15 @@ final class Detours {
     }
   }
 
+  /** Whether the member at {@code address} answers peers, but gets no messages from this node. */
+  boolean isOutOfReach(String address) {
+    Path path = paths.get(address);
+    return path != null
+        && path.answersPeers
+        && path.failures >= FAILURES
+        && links.relayTo(address).isEmpty();
+  }
+
   private Path pathTo(String address) {
     Path path = paths.get(address);
     if (path == null) {

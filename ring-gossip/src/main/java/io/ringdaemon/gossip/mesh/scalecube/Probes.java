@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.mesh.scalecube;
 
 import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.gossip.mesh.Mesh;
+import io.ringdaemon.gossip.mesh.peers.Member;
 import io.ringdaemon.gossip.mesh.peers.RoundTrips;
 import io.ringdaemon.gossip.mesh.scalecube.link.Handshake;
 import io.ringdaemon.gossip.mesh.scalecube.link.Link;
@@ -159,14 +160,19 @@ public final class Probes {
    */
   public void probeThrough(
       String helper, String target, Duration timeout, Consumer<Optional<String>> answer) {
+    askHelper(helper, Probe.newBuilder().setAddress(target).build(), timeout, answer);
+  }
+
+  private void askHelper(
+      String helper, Probe request, Duration timeout, Consumer<Optional<String>> answer) {
     ask(
         helper,
         Link.Lane.MEMBERSHIP,
-        Probe.newBuilder().setAddress(target),
+        request.toBuilder(),
         timeout,
         reply -> {
           if (reply.isEmpty()) {
-            lastHelpers.remove(target, helper);
+            lastHelpers.remove(request.getAddress(), helper);
           }
           answer.accept(reply.map(given -> given.reply().getMemberId()));
         });
@@ -178,15 +184,26 @@ public final class Probes {
    */
   CompletableFuture<Boolean> probeThroughAny(
       Collection<String> peers, String target, Duration timeout, Predicate<String> wanted) {
+    return askHelpers(peers, Probe.newBuilder().setAddress(target).build(), timeout, wanted);
+  }
+
+  /** Passes a peer's request on to this node's helpers. Completes with whether a member answers. */
+  CompletableFuture<Boolean> passOn(Collection<String> peers, Member member, Duration timeout) {
+    Probe request = Probe.newBuilder().setAddress(member.address()).setPassedOn(true).build();
+    return askHelpers(peers, request, timeout, member.id()::equals);
+  }
+
+  private CompletableFuture<Boolean> askHelpers(
+      Collection<String> peers, Probe request, Duration timeout, Predicate<String> wanted) {
     CompletableFuture<Boolean> answered = new CompletableFuture<>();
-    Set<String> waiting = new HashSet<>(helpers(peers, target));
+    Set<String> waiting = new HashSet<>(helpers(peers, request.getAddress()));
     if (waiting.isEmpty()) {
       answered.complete(false);
     }
     for (String helper : new TreeSet<>(waiting)) {
-      probeThrough(
+      askHelper(
           helper,
-          target,
+          request,
           timeout,
           id -> {
             waiting.remove(helper);

@@ -455,6 +455,8 @@ public final class ScalecubeEngine implements MeshEngine {
       } else if (probe.getWantsTicket() && rules.takesDetours()) {
         ticket(peer, probe.getAddress()).ifPresent(reply::setTicket);
         send(link, reply);
+      } else if (!probe.getPassedOn() && detours.isOutOfReach(probe.getAddress())) {
+        passOn(link, reply, peers.reachableAt(probe.getAddress()).orElseThrow());
       } else {
         probes.probe(
             probe.getAddress(),
@@ -470,6 +472,16 @@ public final class ScalecubeEngine implements MeshEngine {
               }
             });
       }
+    }
+
+    private void passOn(Link link, ProbeReply.Builder reply, Member member) {
+      var unused =
+          probes
+              .passOn(helpers(), member, timing.pingTimeout())
+              .thenAccept(
+                  isAlive ->
+                      send(
+                          link, isAlive ? reply.setMemberId(member.id()) : reply.setRefused(true)));
     }
 
     /** A detour has only one peer on its way. */
