@@ -139,6 +139,16 @@ class ClientCommandsTest {
   }
 
   @Test
+  void membersShowWhichAreReachedThroughAnother() {
+    daemon.answer(
+        "GET /api/v1/members",
+        200,
+        "{'members':[{'name':'far','reachedThrough':'hub'},{'name':'hub','reachedThrough':null}]}");
+
+    assertThat(ask("members").out()).isEqualTo("NAME  THROUGH\nfar   hub\nhub\n");
+  }
+
+  @Test
   void ownersOfSeveralKeysAreAskedOneByOne() {
     String body =
         "{'ring':'default','key':'k','token':7,'instances':[{'id':'b'},{'id':'a'}],'minSuccess':2,'maxErrors':0}";

@@ -56,6 +56,27 @@ final class MorePagesTest {
   }
 
   @Test
+  void aPeerBehindABrokenPathShowsItsRelay() {
+    service.members.add(
+        new MemberStatus(
+            "m",
+            Views.NOW,
+            "",
+            "alive",
+            "",
+            Views.NOW,
+            Views.NOW,
+            "",
+            Build.parse(""),
+            false,
+            Optional.empty(),
+            Optional.of("<hub>")));
+
+    assertThat(site.page("/memberlist").body()).contains("reached through <bdi>&lt;hub&gt;</bdi>");
+    assertThat(site.get("/api/v1/members").body()).containsPattern("\"reachedThrough\": ?\".+hub");
+  }
+
+  @Test
   void configurationIsAPageForBrowsersAndYamlForPrograms() {
     assertThat(site.page("/config").body())
         .contains("Changed from defaults")
