@@ -27,6 +27,7 @@ final class Electorate {
   private NavigableSet<Instance> candidates;
   private Ring ring;
   private int suspected;
+  private int overBudget;
   private int visible;
   private int reachable;
 
@@ -53,6 +54,7 @@ final class Electorate {
 
   private void count(Instance instance, int by) {
     suspected += ElectionView.suspected(instance) ? by : 0;
+    overBudget += isOverBudget(instance) ? by : 0;
     Policy.of(instance).ifPresent(used -> users.merge(used, by, Integer::sum));
     if (instance.desc().ofRingDaemon()) {
       visible += instance.health().well() ? by : 0;
@@ -139,6 +141,15 @@ final class Electorate {
         .flatMap(last -> ring.instance(last.instanceId()))
         .filter(possible)
         .or(() -> ring.instances().stream().filter(possible).min(policy.order()));
+  }
+
+  /** Whether an instance that is up says that its daemon keeps stalling. */
+  static boolean isOverBudget(Instance instance) {
+    return !instance.health().down() && StallLevel.of(instance) == StallLevel.OVER_BUDGET;
+  }
+
+  boolean hasAnyOverBudget() {
+    return overBudget > 0;
   }
 
   /** Whether any instance is suspected. */

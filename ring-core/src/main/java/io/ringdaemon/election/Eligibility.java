@@ -8,6 +8,7 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +28,9 @@ import java.util.function.Predicate;
  *
  * <p>A node may have reasons not to lead that others can't see, for example a full disk. It then
  * writes an abstention into the leader record. Otherwise the others would keep choosing it.
+ *
+ * <p>A daemon that keeps stalling ({@link StallBudget}) gives way to steadier ones. Older daemons
+ * don't know that rule, so it also abstains if they would choose it.
  *
  * <p>If no instance may lead, one whose health check fails claims the lead as the <i>caretaker</i>.
  * It decides on jobs, which don't depend on the application that the check tests, but it isn't
@@ -92,6 +96,7 @@ final class Eligibility {
 
   private Predicate<Instance> barred = any -> false;
   private boolean heartbeatRefused;
+  private boolean stallsEndLead; // see StallBudget#endsLead
   private boolean abstains; // for a reason that others can't see
   private long lastAbstention; // written by this node, or its withdrawal
 
@@ -168,6 +173,10 @@ final class Eligibility {
     heartbeatRefused = !accepted;
   }
 
+  void onStalls(boolean endLead) {
+    stallsEndLead = endLead;
+  }
+
   /** Has no effect if the instance is already on probation for longer. */
   void putOnProbation(String id, Duration duration, long nanoTime) {
     probation.merge(id, nanoTime + duration.toNanos(), Math::max);
@@ -237,12 +246,49 @@ final class Eligibility {
     return replaced || age >= lasts ? Optional.empty() : Optional.of(abstention);
   }
 
-  /**
-   * Decides which candidates may lead. If all candidates were paused, they all abstain and would
-   * wait for each other. So any of them may lead after a moment, unless an instance is suspected,
-   * because that one may be the leader.
-   */
+  /** Decides which candidates may lead. */
   private Predicate<Instance> eligible(ElectionView view) {
+    Predicate<Instance> available = available(view);
+    return available.and(instance -> !givesWay(instance, available, view));
+  }
+
+  /**
+   * While any daemon is over its budget for stalls, one that isn't steady doesn't replace the
+   * leader, and leaves a vacant lead to a steadier one. The steadiest never gives way, so the lead
+   * doesn't stay vacant. The leader decides for itself, in {@link #stalling}.
+   */
+  private boolean givesWay(Instance instance, Predicate<Instance> available, ElectionView view) {
+    StallLevel level = StallLevel.of(instance);
+    if (level == StallLevel.STEADY || !electorate(view).hasAnyOverBudget()) {
+      return false;
+    }
+    return view.held()
+        .flatMap(view::holder)
+        .filter(available.and(Electorate::isCandidate))
+        .map(leader -> !leader.id().equals(instance.id()))
+        .orElseGet(
+            () -> electorate.hasAny(available.and(it -> StallLevel.of(it).compareTo(level) < 0)));
+  }
+
+  /** Present if this node leaves the lead to another, because it stalls. */
+  private Optional<Obstacle> stalling(ElectionView view) {
+    Instance own = view.ring().instance(selfId).orElse(null);
+    if (own == null || StallLevel.of(own) == StallLevel.STEADY) {
+      return Optional.empty();
+    }
+    Predicate<Instance> available = available(view);
+    Predicate<Instance> steady = available.and(it -> StallLevel.of(it) == StallLevel.STEADY);
+    return givesWay(own, available, view) || (stallsEndLead && electorate(view).hasAny(steady))
+        ? obstacle(Obstacle.Kind.STALLING, "keeps stalling, and another node can lead")
+        : Optional.empty();
+  }
+
+  /**
+   * Decides which candidates may lead, whatever their {@link StallLevel}. If all candidates were
+   * paused, they all abstain and would wait for each other. So any of them may lead after a moment,
+   * unless an instance is suspected, because that one may be the leader.
+   */
+  private Predicate<Instance> available(ElectionView view) {
     Predicate<Instance> eligible =
         instance ->
             (!view.voted() || ElectionView.asksVoters(instance))
@@ -264,7 +310,7 @@ final class Eligibility {
 
   /** Why this node may not lead, whether or not the policy chooses it. */
   Optional<Obstacle> obstacle(ElectionView view) {
-    Optional<Obstacle> hidden = hiddenObstacle(view);
+    Optional<Obstacle> hidden = hiddenObstacle(view).or(() -> stalling(view));
     if (hidden.isPresent()) {
       return hidden;
     }
@@ -368,9 +414,9 @@ final class Eligibility {
       return OptionalInt.empty();
     }
     Predicate<Instance> eligible = eligible(view);
+    Predicate<Instance> lastResort = available(view).or(it -> isLastResort(it.id(), view));
     int ahead = 0;
-    for (Predicate<Instance> rank :
-        List.of(eligible, eligible.negate().and(it -> isLastResort(it.id(), view)))) {
+    for (Predicate<Instance> rank : List.of(eligible, eligible.negate().and(lastResort))) {
       for (Instance candidate : electorate(view).candidates()) {
         if (rank.test(candidate) && !candidate.id().equals(holder)) {
           if (candidate.id().equals(selfId)) {
@@ -426,10 +472,13 @@ final class Eligibility {
    */
   Optional<Abstention> toWrite(ElectionView view, boolean active) {
     long elapsed = view.nanoTime() - lastAbstention;
-    if (hiddenObstacle(view).isPresent()) {
+    boolean isUnable = hiddenObstacle(view).isPresent();
+    if (isUnable || stalling(view).isPresent()) {
       if (abstains ? elapsed > REPEAT.toNanos() : active && isAwaited(view)) {
         abstains = true;
-        return write(ABSTENTION, view);
+        // It replaces the abstention of a probation, so it must last as long.
+        Duration lasts = Collections.max(List.of(ABSTENTION, probationLeft(view.nanoTime())));
+        return write(lasts, view).map(it -> isUnable ? it : it.asLastResort());
       }
       return Optional.empty();
     }
@@ -441,7 +490,7 @@ final class Eligibility {
 
   /** Whether the others, who can't see this node's obstacle, expect it to claim the lead. */
   private boolean isAwaited(ElectionView view) {
-    return isSelf(choose(view, eligible(view)).or(() -> caretaker(view, any -> true)));
+    return isSelf(choose(view, available(view)).or(() -> caretaker(view, any -> true)));
   }
 
   /**

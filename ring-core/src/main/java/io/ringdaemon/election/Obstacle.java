@@ -35,7 +35,9 @@ public record Obstacle(Kind kind, String text) {
     /** In the election of an application: something keeps this host's candidate from leading. */
     CANDIDATE(""),
     /** It reaches the store, but not most other daemons, and one that does can lead. */
-    CUT_OFF("");
+    CUT_OFF(""),
+    /** It stands still again and again, and a steadier node can lead. */
+    STALLING("");
 
     private final String remedy;
 

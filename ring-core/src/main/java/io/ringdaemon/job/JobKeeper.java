@@ -67,7 +67,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   private final JobRoom room;
   private final JobMove move;
   private final long started;
-  private final RunTimers timers = new RunTimers();
+  private final RunTimers timers;
 
   /** Services that this node has renewed since it began to lead. */
   private final Set<String> renewed = Collections.newSetFromMap(BoundedMap.lru(JobRoom.MAX_JOBS));
@@ -96,6 +96,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     this.key = key;
     this.self = self;
     this.member = member;
+    this.timers = new RunTimers(member.silenceClock());
     this.clocks =
         new LeaderClocks(
             world,
@@ -142,11 +143,6 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     @Override
     public void onTakeover(Duration leaseAge) {
       timers.onTakeover(running(), leaseAge, millis());
-    }
-
-    @Override
-    public void onResumed(Duration lapse) {
-      timers.postpone(lapse, millis());
     }
 
     @Override

@@ -3,11 +3,13 @@ package io.ringdaemon.job;
 import io.ringdaemon.lease.Lease;
 import io.ringdaemon.lease.LeaseTimers;
 import io.ringdaemon.lease.internal.InheritedLeases;
+import io.ringdaemon.member.RingMember;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The {@link LeaseTimers} of runs. Each change of a job counts as a renewal of its run, because in
@@ -31,6 +33,7 @@ final class RunTimers {
     }
   }
 
+  private final LongUnaryOperator silenceClock;
   private final InheritedLeases<Run> inherited = new InheritedLeases<>();
   private final LeaseTimers<String, Version> timers = new LeaseTimers<>(JobRoom.MAX_JOBS);
 
@@ -39,6 +42,11 @@ final class RunTimers {
 
   /** Until then a former leader may have confirmed renewals. */
   private long aloneFrom = Long.MIN_VALUE / 2;
+
+  /** {@code silenceClock}: see {@link RingMember#silenceClock}. Marks use elapsed time. */
+  RunTimers(LongUnaryOperator silenceClock) {
+    this.silenceClock = silenceClock;
+  }
 
   /** The leases of these running jobs are at least this old. That marks none of them sooner. */
   void onTakeover(List<Job> running, Duration age, long now) {
@@ -56,12 +64,8 @@ final class RunTimers {
     aloneFrom = until;
   }
 
-  void postpone(Duration lapse, long now) {
-    timers.postpone(lapse.toMillis(), now);
-  }
-
   void renewed(Job job, long now) {
-    timers.renewed(job.getName(), new Version(job), now);
+    timers.renewed(job.getName(), new Version(job), silenceClock.applyAsLong(now));
     inherited.onRenewed(new Run(job));
   }
 
@@ -77,8 +81,9 @@ final class RunTimers {
 
   /** The time since the run was renewed, or since this node first saw this version of its job. */
   long silence(Job job, long now) {
-    return Math.min(
-        timers.sinceRenewal(job.getName(), new Version(job), now), Math.max(0, now - aloneFrom));
+    long silence =
+        timers.sinceRenewal(job.getName(), new Version(job), silenceClock.applyAsLong(now));
+    return Math.min(silence, Math.max(0, now - aloneFrom));
   }
 
   boolean needsMark(Job job, long now) {

@@ -32,7 +32,12 @@ public final class LeaseTimers<K, V> {
     renewals.clear();
   }
 
-  /** Nothing could be renewed for this long, so that time doesn't count. */
+  /**
+   * Nothing could be renewed for this long, so that time doesn't count.
+   *
+   * @deprecated Pass the times of renewals from a clock that stands still meanwhile.
+   */
+  @Deprecated
   public void postpone(long millis, long now) {
     for (Map<K, Since<V>> timers : List.of(renewals, marks)) {
       timers.replaceAll(

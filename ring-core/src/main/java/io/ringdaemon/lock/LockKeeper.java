@@ -20,6 +20,7 @@ import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
+import io.ringdaemon.time.internal.SilenceClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
    */
   public static final String LEADERSHIP_LOST = "leadership lost while committing log";
 
+  private static final long MILLI = 1_000_000;
   private static final Duration TICK = Duration.ofMillis(100);
 
   private static final long SWEEP = Duration.ofMillis(500).toNanos();
@@ -89,6 +92,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private final Optional<StrongTable<LockTable>> strong;
   private final Optional<CommitPublisher> publisher;
   private final LockRules rules;
+  private final SilenceClock silenceClock;
   private final SessionTimers timers = new SessionTimers();
 
   private final PeriodicTask ticks;
@@ -107,7 +111,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
 
   private boolean cutOff;
 
-  /** Since when nodes that sessions depend on are down or missing, by name. */
+  /** Since when nodes that sessions depend on are down or missing, by {@link #sessionTime}. */
   private final Map<String, Long> missing = new HashMap<>();
 
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
@@ -116,13 +120,6 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private long endsSessionsFrom;
 
   private final class TableOwner implements SharedTable.Owner<LockTable> {
-    @Override
-    public void onResumed(Duration lapse) {
-      if (mode() == Mode.ADVISORY) {
-        postpone(lapse);
-      }
-    }
-
     @Override
     public void onLeading() {
       restore();
@@ -151,11 +148,6 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     @Override
     public Optional<LockTable> advisoryLocks() {
       return shared.current().map(it -> StrongRules.trimmed(it, world.now().toEpochMilli()));
-    }
-
-    @Override
-    public void onResumed(Duration lapse) {
-      postpone(lapse);
     }
 
     @Override
@@ -212,6 +204,19 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   /** Starts to manage the locks. */
   public LockKeeper(
       LockContext context, Supplier<Ring> ring, Supplier<Optional<Leadership>> leadership) {
+    this(context, ring, leadership, Optional.empty());
+  }
+
+  /** {@code ofElection}: the clock that jobs and pools use too. */
+  LockKeeper(
+      LockContext context,
+      Supplier<Ring> ring,
+      Supplier<Optional<Leadership>> leadership,
+      Optional<SilenceClock> ofElection) {
+    BooleanSupplier isLapsed =
+        () -> leadership.get().filter(it -> it.isLapsed(context.world.nanoTime())).isPresent();
+    this.silenceClock =
+        ofElection.orElseGet(() -> new SilenceClock(isLapsed, context.world.nanoTime() / MILLI));
     this.strong = context.strong;
     this.world = context.world;
     this.store = context.store;
@@ -286,7 +291,16 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
 
   /** How many milliseconds a session has left; 0 if this node doesn't know. */
   public long millisLeft(String session) {
-    return timers.millisLeft(session, world.nanoTime());
+    return timers.millisLeft(session, sessionTime());
+  }
+
+  /**
+   * The nanoseconds by which sessions end. In etcd and Consul that is elapsed time, because clients
+   * renew their sessions at other nodes while this one is paused.
+   */
+  private long sessionTime() {
+    long now = world.nanoTime();
+    return shared.hasManyWriters() ? now : silenceClock.at(now / MILLI) * MILLI;
   }
 
   /** Empty, because commands depend on single entries and not on the whole table. */
@@ -382,11 +396,6 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
         .thenApply(done -> done.effect().orElseGet(() -> Result.refused("", done.why())));
   }
 
-  private void postpone(Duration lapse) {
-    timers.stoodStill(lapse.toNanos());
-    missing.replaceAll((node, since) -> since + lapse.toNanos());
-  }
-
   private CompletionStage<LockTable> publish(LockTable committed) {
     return merge(StrongRules.unpublished(committed, store.get(key)));
   }
@@ -470,7 +479,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private LockResult answered(LockCommand command, LockResult result) {
     if (command instanceof LockCommand.RenewSession && result.done()) {
       LockEntry entry = result.results().get(0);
-      timers.renew(entry.name(), (Session) entry.content(), world.nanoTime());
+      timers.renew(entry.name(), (Session) entry.content(), sessionTime());
     }
     return rules().fitsMessage(result)
         ? result
@@ -491,6 +500,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
 
   private void tick() {
     long now = world.nanoTime();
+    silenceClock.onTick(now / MILLI, now / MILLI + TICK.toMillis());
     shared.tick();
     storeFullness =
         shared
@@ -499,7 +509,6 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
             .orElse(0.0);
     if (now - sweptAt >= SWEEP) {
       if (now - sweptAt > 4 * SWEEP) {
-        timers.stoodStill(now - sweptAt);
         troubledAt = now;
       }
       sweptAt = now;
@@ -580,7 +589,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
    * is reconnected.
    */
   private List<String> ended(LockTable table) {
-    Set<String> expired = new HashSet<>(timers.expired(table, world.nanoTime()));
+    Set<String> expired = new HashSet<>(timers.expired(table, sessionTime()));
     Set<String> failed = failedNodes();
     Set<String> ended = new HashSet<>(survey.orphans());
     if (expired.isEmpty() && failed.isEmpty()) {
@@ -610,7 +619,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
         .filter(instance -> !instance.health().down())
         .forEach(instance -> needed.remove(instance.desc().origin().node().name()));
     missing.keySet().retainAll(needed);
-    long now = world.nanoTime();
+    long now = sessionTime();
     needed.removeIf(node -> now - missing.computeIfAbsent(node, any -> now) < RESTART);
     return needed;
   }

@@ -1,6 +1,7 @@
 package io.ringdaemon.lock;
 
 import io.ringdaemon.command.Result;
+import io.ringdaemon.election.Election;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.lock.internal.StrongTable;
@@ -126,7 +127,12 @@ public final class LockMember {
       Consumer<LockView.Step> listener) {
     this.world = context.world;
     this.listener = listener;
-    this.keeper = new LockKeeper(context, instances::storedRing, instances::leadership);
+    this.keeper =
+        new LockKeeper(
+            context,
+            instances::storedRing,
+            instances::leadership,
+            instances.election().map(Election::silenceClock));
     this.commands =
         instances.commands(
             context.key.name(),

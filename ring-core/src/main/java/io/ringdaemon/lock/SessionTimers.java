@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds expired sessions: those that weren't renewed for twice their TTL. For a session that is new
  * here, this time starts now, so that a new leader never ends a session early. Confined to the
- * loop. <b>Time:</b> elapsed nanoseconds, passed in.
+ * loop. <b>Time:</b> nanoseconds, passed in.
  */
 final class SessionTimers {
   private record Timer(long renewed, long deadline) {}
@@ -64,13 +64,6 @@ final class SessionTimers {
     timers.clear();
     timers.putAll(current);
     return expired;
-  }
-
-  /**
-   * Extends all sessions after a pause of this process, because they couldn't be renewed meanwhile.
-   */
-  void stoodStill(long nanos) {
-    timers.replaceAll((id, timer) -> new Timer(timer.renewed, timer.deadline + nanos));
   }
 
   /** How many milliseconds a session has left; 0 if that is unknown. */

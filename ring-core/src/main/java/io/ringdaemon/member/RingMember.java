@@ -57,6 +57,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
@@ -222,6 +223,7 @@ public final class RingMember {
       election.listen(this::onLeadership);
       if (lifecycler != null) {
         lifecycler.listenToWrites(election::heartbeat);
+        election.announceWith(lifecycler::publish);
       }
     }
     if (observer != null) {
@@ -631,6 +633,14 @@ public final class RingMember {
     return Optional.ofNullable(election);
   }
 
+  /**
+   * Turns the current elapsed milliseconds into those of the {@link Election#silenceClock}, if the
+   * ring has an election. This is no stable API.
+   */
+  public LongUnaryOperator silenceClock() {
+    return election == null ? LongUnaryOperator.identity() : election.silenceClock()::at;
+  }
+
   /** The voters of this ring; empty if it has none. Any thread. */
   public Optional<Majority> majority() {
     return majority;
@@ -683,6 +693,7 @@ public final class RingMember {
     replicationDiffers(watcher.ring()).ifPresent(alerts::add);
     keyHashDiffers(watcher.ring()).ifPresent(alerts::add);
     majority.ifPresent(votes -> alerts.addAll(votes.alerts(watcher.ring())));
+    election().flatMap(Election::stallAlert).ifPresent(alerts::add);
     return alerts;
   }
 

@@ -75,11 +75,6 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
     }
 
     @Override
-    public void onResumed(Duration lapse) {
-      writers.values().forEach(it -> it.onResumed(lapse));
-    }
-
-    @Override
     public void onLeading() {
       writers.values().forEach(PoolWriter::restart);
       reportedLeads.countAnew();
@@ -203,9 +198,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
 
   private PoolWriter writerOf(Pool pool) {
     return writers.computeIfAbsent(
-        pool.name(),
-        name ->
-            new PoolWriter(world, store, versions, policy, new WorkerZones(member::ring), name));
+        pool.name(), name -> new PoolWriter(world, store, versions, policy, member, name));
   }
 
   /** Starts the timer. A ring without pools and voters has none, and sends no messages. */

@@ -153,9 +153,6 @@ final class PoolStore {
     /** Of the main table, without which no lease is confirmed. */
     void onTakeover(Duration leaseAge);
 
-    /** Of the main table too. */
-    void onResumed(Duration lapse);
-
     /** Of each table. */
     void onLeading();
   }
@@ -173,13 +170,6 @@ final class PoolStore {
     public void onTakeover(Duration leaseAge) {
       if (isMain) {
         listener.onTakeover(leaseAge);
-      }
-    }
-
-    @Override
-    public void onResumed(Duration lapse) {
-      if (isMain) {
-        listener.onResumed(lapse);
       }
     }
 

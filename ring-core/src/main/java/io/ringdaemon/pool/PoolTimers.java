@@ -73,9 +73,11 @@ final class PoolTimers {
   private final LeaseTimers<String, Long> vacancies = new LeaseTimers<>(1);
   private final Policy policy;
   private final LongUnaryOperator millisAlone; // see PoolStore
+  private final LongUnaryOperator silenceClock; // see RingMember; for renewals and rivals
   private OptionalLong gatheringSince = OptionalLong.empty();
 
-  PoolTimers(Policy policy, LongUnaryOperator millisAlone) {
+  PoolTimers(Policy policy, LongUnaryOperator millisAlone, LongUnaryOperator silenceClock) {
+    this.silenceClock = silenceClock;
     this.policy = policy;
     this.millisAlone = millisAlone;
   }
@@ -96,13 +98,9 @@ final class PoolTimers {
     rivals.clear();
   }
 
-  void postpone(Duration lapse, long now) {
-    leases.postpone(lapse.toMillis(), now);
-  }
-
   /** Only for a worker of the pool. Timers of others would push out theirs. */
   void renewed(PoolWorker worker, long now) {
-    leases.renewed(Incarnation.of(worker), Mark.NONE, now);
+    leases.renewed(Incarnation.of(worker), Mark.NONE, silenceClock.applyAsLong(now));
     inherited.onRenewed(Incarnation.of(worker));
   }
 
@@ -166,8 +164,9 @@ final class PoolTimers {
    * Whether the holder of an ID has renewed its lease well after {@code rival} first asked for it.
    */
   boolean outlives(PoolWorker holder, PoolWorker rival, long now) {
-    long firstAsked = rivals.computeIfAbsent(Incarnation.of(rival), any -> now);
-    return now - sinceOwnRenewal(holder, now) > firstAsked + PROOF_OF_LIFE;
+    long time = silenceClock.applyAsLong(now);
+    long firstAsked = rivals.computeIfAbsent(Incarnation.of(rival), any -> time);
+    return time - sinceOwnRenewal(holder, now) > firstAsked + PROOF_OF_LIFE;
   }
 
   private boolean isOver(PoolWorker worker, long now) {
@@ -185,7 +184,7 @@ final class PoolTimers {
   }
 
   private long sinceOwnRenewal(PoolWorker worker, long now) {
-    return leases.sinceRenewal(Incarnation.of(worker), Mark.NONE, now);
+    return leases.sinceRenewal(Incarnation.of(worker), Mark.NONE, silenceClock.applyAsLong(now));
   }
 
   private OptionalLong sinceMark(PoolWorker worker, long now) {

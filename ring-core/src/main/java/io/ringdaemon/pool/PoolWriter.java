@@ -1,6 +1,7 @@
 package io.ringdaemon.pool;
 
 import io.ringdaemon.command.Result;
+import io.ringdaemon.member.RingMember;
 import io.ringdaemon.pool.Place.Version;
 import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolRequest;
@@ -83,11 +84,11 @@ final class PoolWriter {
       PoolStore store,
       VersionNumbers versions,
       Policy policy,
-      WorkerZones zones,
+      RingMember member,
       String name) {
-    this.zones = zones;
+    this.zones = new WorkerZones(member::ring);
     this.policy = policy;
-    this.timers = new PoolTimers(policy, store::millisAlone);
+    this.timers = new PoolTimers(policy, store::millisAlone, member.silenceClock());
     this.world = world;
     this.work = WorkQueue.of(world.loop());
     this.store = store;
@@ -101,10 +102,6 @@ final class PoolWriter {
     confirmed = null;
     proposed = null;
     timers.countAnew();
-  }
-
-  void onResumed(Duration lapse) {
-    timers.postpone(lapse, millis());
   }
 
   void onTakeover(Pool pool, Duration leaseAge) {

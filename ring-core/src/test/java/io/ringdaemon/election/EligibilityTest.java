@@ -70,6 +70,30 @@ class EligibilityTest {
   }
 
   @Test
+  void aVacantLeadGoesToTheSteadiestOnceAHostIsOverItsBudget() {
+    assertThat(chosen("a:10^ b:20^ c:30")).isEqualTo("a");
+    assertThat(chosen("a:10^^ b:20^ c:30")).isEqualTo("c");
+    assertThat(chosen("a:10^^ b:20^ c:30!")).isEqualTo("b");
+    assertThat(chosen("a:10^^ b:20^^ c:30!")).isEqualTo("a");
+  }
+
+  @Test
+  void aHostThatStallsDoesNotTakeTheLeadFromOneThatStallsMore() {
+    var led = LeaderRecord.EMPTY.withClaim(new LeaderRecord.Claim(7, "b", "", "b", 1, 1, false));
+
+    assertThat(eligibility.chosen(view("a:10^ b:20^^", led)).map(Instance::id)).contains("b");
+  }
+
+  /** They would wait for it, because they don't read its level. */
+  @Test
+  void aHostThatGivesWayAbstainsForOlderDaemons() {
+    assertThat(eligibility.toWrite(view("a:30^^ b:20", LeaderRecord.EMPTY), true)).isEmpty();
+
+    assertThat(eligibility.toWrite(view("a:10^^ b:20", LeaderRecord.EMPTY), true))
+        .contains(Abstention.from(TestRing.START, Eligibility.ABSTENTION, 0).asLastResort());
+  }
+
+  @Test
   void theChoiceFollowsEachChangeOfTheRing() {
     assertThat(chosen("a:10")).isEqualTo("a");
     assertThat(chosen("a:10 b:5")).isEqualTo("b");

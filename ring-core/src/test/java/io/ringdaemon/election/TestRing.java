@@ -19,8 +19,8 @@ import java.util.Optional;
 
 /**
  * A ring made from a line of text: {@code "a:10 b:20? c:30! d:40~"}: an instance's token, and
- * whether it is suspected (?), dead (!), failing its check (%) or LEAVING (~). The n-th registered
- * at n.
+ * whether it is suspected (?), dead (!), failing its check (%) or LEAVING (~). Each ^ before that
+ * raises its {@link StallLevel}. The n-th registered at n.
  */
 final class TestRing {
   static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
@@ -46,7 +46,12 @@ final class TestRing {
             .withState(word.endsWith("~") ? InstanceState.LEAVING : InstanceState.ACTIVE)
             .withTokens(Tokens.of(token))
             .withRegistered(registered)
-            .withVersions(Map.of(InstanceDesc.RING_DAEMON, 1L))
+            .withVersions(
+                Map.of(
+                    InstanceDesc.RING_DAEMON,
+                    1L,
+                    StallLevel.COMPONENT,
+                    word.chars().filter(it -> it == '^').count()))
             .withOrigin(new Origin(new NodeLife(id, 1), ""))
             .withTimestamp(1, 0);
     return new Instance(desc, desc.tokens(), health(word), START, false);

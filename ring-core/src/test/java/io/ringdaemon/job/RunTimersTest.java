@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** When a lease is over, in milliseconds; each run has 2 s to stop. */
 class RunTimersTest {
-  private final RunTimers timers = new RunTimers();
+  private final RunTimers timers = new RunTimers(now -> now);
 
   private static Job job(long index, long lease, boolean marked) {
     return Job.newBuilder()

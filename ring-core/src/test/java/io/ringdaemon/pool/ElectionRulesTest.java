@@ -152,7 +152,7 @@ class ElectionRulesTest {
 
   /** Lets the time pass in which nobody renews a lease. */
   private Pool silenceFor(Duration time) {
-    var timers = new PoolTimers(new ElectionPolicy(), now -> now);
+    var timers = new PoolTimers(new ElectionPolicy(), now -> now, now -> now);
     for (long now = 0; now < time.toMillis(); now += 5_000) {
       version += 5_000;
       if (timers.isDue(table.pool("billing"), now)) {

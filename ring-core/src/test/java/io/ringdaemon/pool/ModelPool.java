@@ -42,7 +42,7 @@ public final class ModelPool {
   private final Random random;
   private final List<PoolRequest> requests = new ArrayList<>();
   private Pool pool = PoolTable.EMPTY.pool("p");
-  private PoolTimers timers = new PoolTimers(new PoolPolicy(), now -> now);
+  private PoolTimers timers = new PoolTimers(new PoolPolicy(), now -> now, now -> now);
   private long now = 1_800_000_000_000L;
   private boolean hasMovesLeft;
   private Consumer<Runnable> aroundPlans = Runnable::run;
@@ -148,7 +148,7 @@ public final class ModelPool {
 
   /** It has only the entry. With another name, it chooses among equal workers in another order. */
   void newLeader() {
-    timers = new PoolTimers(new PoolPolicy(), any -> any);
+    timers = new PoolTimers(new PoolPolicy(), any -> any, any -> any);
     pool = new Pool(pool.record().toBuilder().setName("p" + now).build(), pool.known());
   }
 

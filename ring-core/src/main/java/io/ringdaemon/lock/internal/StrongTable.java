@@ -86,9 +86,6 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
 
     /** This leader has committed its first revision of these locks. */
     void onCommitted(V table);
-
-    /** See {@link SharedTable.Owner#onResumed}. */
-    default void onResumed(Duration lapse) {}
   }
 
   private final World world;
@@ -145,13 +142,6 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
   }
 
   private final class TableOwner implements SharedTable.Owner<Revisions<V>> {
-    @Override
-    public void onResumed(Duration lapse) {
-      if (keeper != null && mode() == Mode.STRONG) {
-        keeper.onResumed(lapse);
-      }
-    }
-
     @Override
     public void onLeading() {
       mode = mode.onNewTerm();

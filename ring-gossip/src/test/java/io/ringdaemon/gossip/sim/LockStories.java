@@ -36,6 +36,10 @@ final class LockStories {
           new Scenario(
               "lapse-beside-an-expiry", 3, (sim, count) -> new LockStories(sim, count).lapse()),
           new Scenario(
+              "lapses-delay-an-expiry-once",
+              3,
+              (sim, count) -> new LockStories(sim, count).delayedExpiry()),
+          new Scenario(
               "strong-locks-storm", 5, (sim, count) -> new LockStories(sim, count).storm()),
           new Scenario(
               "strong-locks-late-expiry",
@@ -337,6 +341,26 @@ final class LockStories {
     assertThat(List.of(renewal, first, second))
         .allMatch(it -> it.toCompletableFuture().getNow(null).effect().orElseThrow().done());
     assertThat(answer(leader, one(Verb.CHECK_SESSION, "leader", "holder")).done()).isTrue();
+  }
+
+  /** Four pauses of 2.5 s add 10 s to the 20 s of a dead holder's session, and no more. */
+  private void delayedExpiry() {
+    names.forEach(this::start);
+    calm();
+    sim.runFor(Duration.ofSeconds(20));
+    String leader = StoreStories.leader(sim);
+    answer(leader, create("holder"));
+    answer(leader, new LockCommand.RenewSession("holder"));
+    long renewed = now();
+    for (int i = 0; i < 4; i++) {
+      sim.running().forEach(it -> it.freeze(Duration.ofMillis(2_500)));
+      sim.runFor(Duration.ofSeconds(5));
+    }
+    sim.runUntil(
+        MINUTE, "the session ends", () -> gossiped.get(leader).session("holder").isEmpty());
+
+    assertThat(Duration.ofNanos(now() - renewed))
+        .isBetween(Duration.ofSeconds(28), Duration.ofSeconds(32));
   }
 
   private void startLast(String last, List<String> others) {

@@ -74,6 +74,7 @@ public final class Scenarios {
             StoreStories.ALL,
             LostAnswerStories.ALL,
             LapseStories.ALL,
+            StallStories.ALL,
             JobMoveStories.ALL,
             RegistrationStories.ALL)
         .flatMap(List::stream)

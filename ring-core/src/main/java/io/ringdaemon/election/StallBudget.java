@@ -1,0 +1,110 @@
+package io.ringdaemon.election;
+
+import io.ringdaemon.internal.Alerts;
+import io.ringdaemon.time.internal.SilenceClock;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Measures how long this process has stood still within the last {@link #WINDOW}, from the lateness
+ * of the election's ticks. The longest stall is left out, so a single stall has no effect.
+ *
+ * <p>A stall that all hosts share must not move the lead, although they measure it a little
+ * differently, and hear of each other late. Three rules see to that:
+ *
+ * <ul>
+ *   <li>A leader hands over only to a STEADY daemon, which has used well under half of the budget.
+ *   <li>It first runs for {@link #TIME_TO_ANNOUNCE}, in which the others announce their levels.
+ *   <li>A daemon is STEADY again only {@link #RECOVERY} after it has stopped using that much. By
+ *       then the leader is within its budget too.
+ * </ul>
+ *
+ * <p>Pure: elapsed nanoseconds are passed in. <b>Bounds:</b> one entry for each late tick in the
+ * window.
+ */
+final class StallBudget {
+  static final Duration WINDOW = Duration.ofSeconds(30);
+  static final Duration BUDGET = Duration.ofSeconds(4);
+
+  private static final Duration MAX_STEADY = Duration.ofMillis(1_500);
+  private static final Duration TIME_TO_ANNOUNCE = Duration.ofMillis(1_500);
+  private static final Duration RECOVERY = Duration.ofSeconds(5);
+
+  /** A process that has just started is slow while it loads its code. */
+  private static final Duration START = Duration.ofSeconds(5);
+
+  private static final int MAX_NAMES = 5;
+
+  private record Stall(long endedAt, long length) {}
+
+  private final Deque<Stall> stalls = new ArrayDeque<>();
+  private final long startedAt;
+  private long lastTick;
+  private StallLevel level = StallLevel.STEADY;
+  private long unsteadyAt; // when it last was above MAX_STEADY
+  private long ranOverBudget; // without the stalls; 0 while it is within the budget
+
+  StallBudget(long now) {
+    this.startedAt = now;
+    this.lastTick = now;
+  }
+
+  /** Records a tick that should have come at {@code due}. Returns whether it has met a stall. */
+  boolean onTick(long due, long now) {
+    long late = now - due;
+    boolean hasStalled =
+        late > SilenceClock.TOLERANCE.toNanos() && due - startedAt > START.toNanos();
+    if (hasStalled) {
+      stalls.addLast(new Stall(now, late));
+    }
+    while (!stalls.isEmpty() && now - stalls.getFirst().endedAt > WINDOW.toNanos()) {
+      stalls.removeFirst();
+    }
+    update(Math.min(now, due) - lastTick, now);
+    lastTick = now;
+    return hasStalled;
+  }
+
+  private void update(long ran, long now) {
+    long sum = 0;
+    long longest = 0;
+    for (Stall stall : stalls) {
+      sum += stall.length;
+      longest = Math.max(longest, stall.length);
+    }
+    long used = sum - longest;
+    ranOverBudget = used > BUDGET.toNanos() ? ranOverBudget + ran : 0;
+    if (used > MAX_STEADY.toNanos()) {
+      unsteadyAt = now;
+      boolean isOver = used > BUDGET.toNanos() || level == StallLevel.OVER_BUDGET;
+      level = isOver ? StallLevel.OVER_BUDGET : StallLevel.UNSTEADY;
+    } else if (now - unsteadyAt >= RECOVERY.toNanos()) {
+      level = StallLevel.STEADY;
+    }
+  }
+
+  /** What this daemon announces. It falls only to STEADY. */
+  StallLevel level() {
+    return level;
+  }
+
+  /** Whether this daemon, if it leads, should hand over to a STEADY one. */
+  boolean endsLead() {
+    return ranOverBudget >= TIME_TO_ANNOUNCE.toNanos();
+  }
+
+  /** What to tell the operator about the instances that are over their budget. */
+  static String alert(List<String> ids) {
+    String names = String.join(", ", ids.subList(0, Math.min(ids.size(), MAX_NAMES)));
+    return "%s: %s%s. They stood still for more than %d s within %d s, and lead only if no steadier host can. Look for swapping, a CPU limit or overload there. This ends after about %d s without stalls."
+        .formatted(
+            Alerts.STALLS,
+            names,
+            ids.size() > MAX_NAMES ? " and %d more".formatted(ids.size() - MAX_NAMES) : "",
+            BUDGET.toSeconds(),
+            WINDOW.toSeconds(),
+            WINDOW.plus(RECOVERY).toSeconds());
+  }
+}

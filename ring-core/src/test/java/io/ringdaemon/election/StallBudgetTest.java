@@ -1,0 +1,91 @@
+package io.ringdaemon.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class StallBudgetTest {
+  private static final long MILLI = 1_000_000;
+  private static final long TICK = 250 * MILLI;
+
+  private final StallBudget budget = new StallBudget(0);
+  private long now;
+
+  private void run(int millis) {
+    for (int i = 0; i < millis / 250; i++) {
+      stall(0);
+    }
+  }
+
+  private void stall(int millis) {
+    long due = now + TICK;
+    now = due + millis * MILLI;
+    budget.onTick(due, now);
+  }
+
+  @Test
+  void aSingleStallCountsForNothing() {
+    run(10_000);
+    stall(25_000);
+    run(3_000);
+
+    assertThat(budget.level()).isEqualTo(StallLevel.STEADY);
+    assertThat(budget.endsLead()).isFalse();
+  }
+
+  @Test
+  void aSlowStartAndSlightlyLateTicksAreNoStalls() {
+    stall(2_000);
+    stall(2_000);
+    for (int i = 0; i < 200; i++) {
+      stall(100);
+    }
+
+    assertThat(budget.level()).isEqualTo(StallLevel.STEADY);
+  }
+
+  @Test
+  void stallsWithoutAnyPunctualTickEndTheLead() {
+    run(10_000);
+    for (int i = 0; i < 16; i++) {
+      stall(500);
+    }
+
+    assertThat(budget.endsLead()).isTrue();
+  }
+
+  @Test
+  void theOthersGetTimeToAnnounceThatTheyStalledToo() {
+    run(10_000);
+    stall(4_500);
+    run(1_000);
+    stall(4_500);
+    assertThat(budget.level()).isEqualTo(StallLevel.OVER_BUDGET);
+
+    run(1_000);
+    assertThat(budget.endsLead()).isFalse();
+    run(250);
+    assertThat(budget.endsLead()).isTrue();
+  }
+
+  @Test
+  void aLeaderIsWithinItsBudgetLongBeforeOthersThatStalledWithItAreSteady() {
+    run(10_000);
+    stall(4_500);
+    stall(4_500);
+    run(25_500);
+    assertThat(budget.endsLead()).isFalse();
+
+    run(4_000);
+    assertThat(budget.level()).isEqualTo(StallLevel.OVER_BUDGET);
+    run(1_000);
+    assertThat(budget.level()).isEqualTo(StallLevel.STEADY);
+  }
+
+  @Test
+  void theAlertNamesAFewHosts() {
+    assertThat(StallBudget.alert(List.of("a", "b", "c", "d", "e", "f", "g")))
+        .startsWith("Hosts that keep stalling: a, b, c, d, e and 2 more. ");
+  }
+}
