@@ -323,6 +323,7 @@
 
   <!-- Rings kept by other programs; each client stays in its own package. -->
   <subpackage name="store">
+    <disallow pkg="io.ringdaemon.store.etcd.client"/> <!-- it has a class loader of its own -->
     <allow pkg="io.ringdaemon.store"/>
     <allow pkg="io.ringdaemon.(text|metrics|time|node|kv|token|model|election)" regex="true"/>
     <allow pkg="io.ringdaemon.table.internal"/>
@@ -333,21 +334,24 @@
       <allow class="java.io.File"/>
     </file>
     <subpackage name="etcd">
-      <allow pkg="io.etcd"/>
-      <allow pkg="io.grpc"/>
-      <allow class="java.net.URI"/>
-      <allow class="com.google.protobuf.ByteString"/>
-      <allow class="io.netty.channel.ChannelOption"/>
-      <file name="EtcdMetrics">
-        <allow class="java.io.IOException"/>
-        <allow pkg="java.net"/>
-        <allow pkg="javax.net.ssl"/>
-        <allow pkg="io.netty.handler.ssl"/>
-      </file>
       <file name="EtcdLoader">
         <allow class="java.io.File"/>
         <allow pkg="java.net"/>
       </file>
+      <subpackage name="client">
+        <allow pkg="io.etcd"/>
+        <allow pkg="io.grpc"/>
+        <allow pkg="java.net"/>
+        <allow pkg="com.google.protobuf"/>
+        <allow pkg="io.netty.handler.ssl"/>
+        <allow class="io.netty.channel.ChannelOption"/>
+        <allow class="io.netty.util.NetUtil"/>
+        <allow class="io.ringdaemon.daemon.local.TaskFailures"/>
+        <file name="EtcdMetrics">
+          <allow class="java.io.IOException"/>
+          <allow pkg="javax.net.ssl"/>
+        </file>
+      </subpackage>
     </subpackage>
     <subpackage name="consul">
       <allow pkg="java.net"/>
@@ -370,7 +374,7 @@
       disk, local, process
   -->
   <subpackage name="feature">
-    <disallow pkg="io.ringdaemon.(feature|lock|job|pool|hatracker|proto|daemon.cli|daemon.assembly)" regex="true"/>
+    <disallow pkg="io.ringdaemon.(feature|lock|job|pool|hatracker|proto|daemon.cli|daemon.assembly|store.etcd.client)" regex="true"/>
     <allow pkg="(java|io.ringdaemon|io.prometheus|tools.jackson|picocli)" regex="true"/>
     <subpackage name="locks">
       <allow pkg="io.ringdaemon.(feature.locks|lock)" regex="true"/>
@@ -413,7 +417,7 @@
   </subpackage>
 
   <subpackage name="daemon">
-    <disallow pkg="io.ringdaemon.(daemon|feature|lock|job|pool|hatracker|proto)" regex="true"/>
+    <disallow pkg="io.ringdaemon.(daemon|feature|lock|job|pool|hatracker|proto|store.etcd.client)" regex="true"/>
     <allow pkg="io.ringdaemon"/>
     <allow pkg="java"/>
     <subpackage name="cli">

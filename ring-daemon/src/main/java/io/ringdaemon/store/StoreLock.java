@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Subclasses send the requests to their store.
  *
  * <p><b>Guarantees:</b> {@link #heldUntil} counts from when the last renewal was sent, so a process
- * that was paused for too long finds that the lock has expired.
+ * that was paused for too long finds that the lock has expired. The loss is reported at that time.
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> one request at a time, which fails
  * after two seconds.
@@ -129,6 +129,7 @@ public abstract class StoreLock implements LeaderLock {
     private final CompletableFuture<Void> held = new CompletableFuture<>();
     private long heldUntil;
     private Loop.@Nullable Timer timer; // null while a request is under way
+    private Loop.@Nullable Timer expiry; // once it is held
 
     /** Completes with the first renewal that begins after it was asked for. */
     private CompletableFuture<Void> confirmation = CompletableFuture.completedFuture(null);
@@ -200,10 +201,28 @@ public abstract class StoreLock implements LeaderLock {
 
     /** Reports that the lock is held, and schedules its renewal. */
     protected final void confirmHeld() {
+      cancelExpiry();
+      expiry =
+          world
+              .loop()
+              .after(Duration.ofNanos(Math.max(0, heldUntil - world.nanoTime())), this::expire);
       held.complete(null);
       continueAfter(needsRenewal ? Duration.ZERO : renewalTimeout.dividedBy(3));
       if (!needsRenewal) {
         confirmation.complete(null);
+      }
+    }
+
+    /** The holder hears of the end on time, although a request may still be under way. */
+    private void expire() {
+      if (!isOver()) {
+        giveUp(new IllegalStateException("it was not renewed in time"));
+      }
+    }
+
+    private void cancelExpiry() {
+      if (expiry != null) {
+        expiry.cancel();
       }
     }
 
@@ -224,12 +243,9 @@ public abstract class StoreLock implements LeaderLock {
     private void runNextStep() {
       timer = null;
       needsRenewal = false;
-      if (isOver()) {
-        return;
-      }
       if (hasExpired()) {
-        giveUp(new IllegalStateException("it was not renewed in time"));
-      } else {
+        expire();
+      } else if (!isOver()) {
         nextStep();
       }
     }
@@ -257,6 +273,7 @@ public abstract class StoreLock implements LeaderLock {
 
     private CompletionStage<Void> release() {
       boolean wasHeld = isHeld();
+      cancelExpiry();
       if (timer != null) {
         timer.cancel();
       }

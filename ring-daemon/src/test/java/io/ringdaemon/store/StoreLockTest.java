@@ -59,6 +59,18 @@ class StoreLockTest {
         }
       };
 
+  /** Stop hooks begin then. This store never answers a renewal. */
+  @Test
+  void theLossIsReportedWhenTheLockExpiresAlthoughARenewalIsUnderWay() {
+    CompletableFuture<Long> lostAt = new CompletableFuture<>();
+    long sentAt = time.nanoTime();
+    node.execute(() -> lock.acquire(() -> lostAt.complete(time.nanoTime())));
+
+    time.runFor(Duration.ofSeconds(10));
+
+    assertThat(lostAt).isCompletedWithValue(sentAt + Duration.ofMillis(4_500).toNanos());
+  }
+
   /** The store counts from when the question came, not from when this node read the answer. */
   @Test
   void itIsHeldFromTheQuestionOnHoweverLateTheAnswerIsRead() {

@@ -57,9 +57,9 @@ final class ClusterSearch {
   }
 
   private void poll() {
-    check();
     if (!found.isDone()) {
       loop.after(POLL, this::poll);
+      check();
     }
   }
 

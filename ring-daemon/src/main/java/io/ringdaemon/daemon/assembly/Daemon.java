@@ -15,6 +15,7 @@ import io.ringdaemon.daemon.config.SharedOptions;
 import io.ringdaemon.daemon.config.Version;
 import io.ringdaemon.daemon.local.LogSetup;
 import io.ringdaemon.daemon.local.NettyLoop;
+import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.LoneGossip;
@@ -107,7 +108,8 @@ public final class Daemon implements Service {
   private volatile List<String> awaitRestart = List.of(); // options
   private volatile Optional<Finding> unreadFile = Optional.empty();
   private volatile Optional<Finding> publicFile = Optional.empty();
-  private volatile Runnable reloader = () -> refuseReload(List.of("the daemon is still starting"));
+  private volatile Supplier<CompletionStage<String>> reloader =
+      () -> refuseReload(List.of("the daemon is still starting"));
   private volatile String hiddenRings = "";
   private volatile boolean startsAgain;
   private boolean leaving;
@@ -222,8 +224,10 @@ public final class Daemon implements Service {
    * Takes up what can be changed while running, and logs what that was and what waits for a
    * restart; a file of certificates or keys that can't be used changes nothing, see {@link
    * #refuseReload}. Blocks: not on the loop.
+   *
+   * @return completes with why it was refused, or with an empty text once the rings have it
    */
-  public synchronized void reload(DaemonConfig next) {
+  public synchronized CompletionStage<String> reload(DaemonConfig next) {
     storeCredentials.check();
     DaemonConfig running = config();
     Set<String> voting =
@@ -239,22 +243,13 @@ public final class Daemon implements Service {
           .ifPresent(it -> NodeContext.join(it.reload(running.memberlist(), now.memberlist())));
       credentials.use(http);
     } catch (RuntimeException refused) {
-      refuseReload(List.of(String.valueOf(refused.getMessage())));
-      return;
+      return refuseReload(List.of(String.valueOf(refused.getMessage())));
     }
-    loop.execute(
-        () ->
-            now.rings()
-                .forEach(
-                    (name, ring) ->
-                        Optional.ofNullable(rings.get(name)).ifPresent(it -> it.reload(ring))));
-    loop.execute(() -> rings.values().forEach(ring -> ring.restartGrace(now.restartGrace())));
     applications.restartGrace(now.restartGrace());
     LogSetup.level(now.server().logLevel());
     config.set(now);
     refusedReload = "";
     awaitRestart = change.left();
-    loop.execute(() -> rings.values().forEach(ring -> ring.needsRestart(!change.left().isEmpty())));
     LOG.log(
         Level.INFO,
         "reloaded changed_options={0}",
@@ -262,27 +257,46 @@ public final class Daemon implements Service {
     if (!change.left().isEmpty()) {
       LOG.log(Level.WARNING, "only a restart changes {0}", String.join(",", change.left()));
     }
+    CompletableFuture<String> done = new CompletableFuture<>();
+    loop.execute( // unlike a stage, the loop logs an exception
+        () -> {
+          try {
+            reloadRings(now, !change.left().isEmpty());
+          } finally {
+            done.complete("");
+          }
+        });
+    return done;
+  }
+
+  private void reloadRings(DaemonConfig now, boolean needsRestart) {
+    rings.forEach(
+        (name, ring) -> {
+          Optional.ofNullable(now.rings().get(name)).ifPresent(ring::reload);
+          ring.restartGrace(now.restartGrace());
+          ring.needsRestart(needsRestart);
+        });
   }
 
   /**
    * Logs why another configuration wasn't taken up, and shows the first reason until a reload
    * succeeds: whoever asked for it sees no answer to a signal.
    */
-  public void refuseReload(List<String> problems) {
+  public CompletionStage<String> refuseReload(List<String> problems) {
     refusedReload = problems.get(0);
     problems.forEach(
         problem -> LOG.log(Level.ERROR, "reload refused, nothing has changed: {0}", problem));
+    return CompletableFuture.completedFuture(problems.get(0));
   }
 
   /** Sets what reads the configuration again when a client asks for that. Any thread. */
-  public void reloadBy(Runnable reloader) {
+  public void reloadBy(Supplier<CompletionStage<String>> reloader) {
     this.reloader = reloader;
   }
 
-  /** Reads the configuration again. Returns why it was refused, or an empty text. Blocks. */
-  String reloadOnRequest() {
-    reloader.run();
-    return refusedReload;
+  /** Reads the configuration again. Blocks, and then completes as {@link #reload} does. */
+  CompletionStage<String> reloadOnRequest() {
+    return reloader.get();
   }
 
   /** Shows that the file has changes that weren't reloaded, or no longer. Any thread. */
@@ -387,9 +401,24 @@ public final class Daemon implements Service {
   private List<Feature.Summary> summaries() {
     return Stream.concat(
             features.stream().flatMap(feature -> feature.summary().stream()),
-            Stream.concat(
-                configFindings().stream(), accounts.flatMap(AccountWatch::summary).stream()))
+            Stream.of(configFindings(), accounts.flatMap(AccountWatch::summary), failedTasks())
+                .flatMap(Optional::stream))
         .toList();
+  }
+
+  private Optional<Feature.Summary> failedTasks() {
+    return loop.recentFailure()
+        .or(TaskFailures.OFF_THE_LOOP::recent)
+        .map(
+            failure ->
+                new Finding(
+                    Finding.Level.WARNING,
+                    "internal error",
+                    "Internal error: " + failure + ".",
+                    "The task is repeated. While it fails, a check or an update is missing.",
+                    "Report it with the log. This warning ends %d minutes after the last failure."
+                        .formatted(TaskFailures.SHOWN.toMinutes())))
+        .map(it -> new Feature.Summary("Internal errors", "/health", List.of(it)));
   }
 
   private NodeStatus status() {

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.assembly;
 
 import io.netty.handler.ssl.SslContext;
 import io.ringdaemon.daemon.config.HttpFiles;
+import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.gossip.mesh.security.SecretFile;
 import io.ringdaemon.gossip.mesh.security.TlsCredentials;
 import io.ringdaemon.gossip.mesh.security.WatchedFiles;
@@ -55,7 +56,10 @@ final class HttpCredentials {
     this.files = new WatchedFiles<>(WatchedFiles.read(files));
     var unused = // ends with the executor
         checks.scheduleWithFixedDelay(
-            this::check, PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
+            TaskFailures.OFF_THE_LOOP.guarded("the check of HTTP's files", this::check),
+            PERIOD_SECONDS,
+            PERIOD_SECONDS,
+            TimeUnit.SECONDS);
     metrics.gauge(
         TlsCredentials.EXPIRY_METRIC,
         TlsCredentials.EXPIRY_HELP,

@@ -6,11 +6,13 @@ import io.ringdaemon.daemon.config.HostName;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.config.PartitionRingConfig;
 import io.ringdaemon.daemon.config.ServerConfig;
+import io.ringdaemon.daemon.disk.CheckedLines;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.local.Watchdog;
 import io.ringdaemon.daemon.peers.StorePeerWarnings;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
+import io.ringdaemon.daemon.runtime.EtcdClusters;
 import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.KeptFileWarnings;
 import io.ringdaemon.daemon.runtime.LoneGossip;
@@ -184,10 +186,17 @@ public final class Startup {
                     Gossip.of(first, self.life(), httpAddress, world, dataDir, GOSSIPED, metrics),
                     it -> awaitBriefly(it.store().stop())))
             : Optional.empty();
+    var clusters =
+        new EtcdClusters(
+            new CheckedLines(dataDir, dataDir.resolve("etcd-clusters")), loop::nanoTime);
     Stores stores =
         parts.add(
             new Stores(
-                world, gossip.map(Gossip::store), first.memberlist().joinThroughStore(), metrics),
+                world,
+                gossip.map(Gossip::store),
+                first.memberlist().joinThroughStore(),
+                clusters::trustFor,
+                metrics),
             Stores::stop);
     Map<String, RingStore> places = new LinkedHashMap<>();
     first
@@ -215,6 +224,7 @@ public final class Startup {
     Optional<StoreSearch> search = StoreSearch.start(node, stores);
     search.ifPresent(run);
     run.accept(new StoreWarnings(node, places.values(), stores));
+    run.accept(node.create(() -> clusters.start(node)));
     Dns.start(first.dns(), metrics).ifPresent(run);
 
     Map<String, VoteStore.Saved> votes = new HashMap<>();

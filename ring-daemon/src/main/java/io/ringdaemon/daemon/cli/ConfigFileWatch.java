@@ -4,6 +4,7 @@ import io.ringdaemon.daemon.assembly.Daemon;
 import io.ringdaemon.daemon.config.ConfigException;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.PublicWebhooks;
+import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.web.Finding;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,12 +30,15 @@ final class ConfigFileWatch {
   }
 
   void start(ReloadOnSignal reload) {
+    Runnable task =
+        TaskFailures.OFF_THE_LOOP.guarded(
+            "the check of the configuration", () -> reload.withDaemon(this::check));
     Thread thread =
         new Thread(
             () -> {
               while (true) {
                 LockSupport.parkNanos(INTERVAL.toNanos());
-                reload.withDaemon(this::check);
+                task.run();
               }
             },
             "config-file");

@@ -97,6 +97,7 @@ public final class Main extends CliCommand {
                   ForgetCommand.class,
                   ResignCommand.class,
                   VotersCommand.class,
+                  AcceptEtcdCommand.class,
                   RotateCommand.class,
                   SnapshotCommand.class,
                   DebugCommand.class)),

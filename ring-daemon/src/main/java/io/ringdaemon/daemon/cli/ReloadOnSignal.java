@@ -8,6 +8,8 @@ import io.ringdaemon.daemon.console.Signals;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -63,19 +65,20 @@ final class ReloadOnSignal {
     pending = false;
   }
 
-  synchronized void reload() {
+  /** See {@link Daemon#reload}. */
+  synchronized CompletionStage<String> reload() {
     if (daemon == null) {
       pending = true;
-      return;
+      return CompletableFuture.completedFuture("the daemon is starting again");
     }
     daemon.reportUnreadFile(Optional.empty());
     try {
       DaemonConfig next = source.get();
       read = next;
       ConfigCheck.refuseUnstartable(next);
-      daemon.reload(next);
+      return daemon.reload(next);
     } catch (ConfigException refused) {
-      daemon.refuseReload(refused.problems());
+      return daemon.refuseReload(refused.problems());
     }
   }
 }

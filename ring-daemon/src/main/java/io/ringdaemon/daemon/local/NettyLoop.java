@@ -11,8 +11,10 @@ import io.ringdaemon.time.internal.WorkQueue;
 import java.lang.System.Logger.Level;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 
 /**
  * The daemon's loop: one thread, on Netty's executor. A task that throws is counted and logged, and
@@ -22,15 +24,13 @@ public final class NettyLoop implements IoLoop, WorkQueue.Owner {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon.loop");
 
   private static final long BEAT_MILLIS = 1_000;
-  private static final long LOG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final SingleThreadIoEventLoop executor = IoLoop.newThread("ring-loop");
   private final LongAdder failures;
+  private final TaskFailures reports = new TaskFailures(System::nanoTime);
   private final Latency lateness;
   private final WorkQueue work;
   private volatile long lastBeat = System.nanoTime();
-  private long lastLogged = lastBeat - LOG_PAUSE_NANOS;
-  private long notLogged;
 
   public NettyLoop(Metrics metrics) {
     var delays =
@@ -63,6 +63,11 @@ public final class NettyLoop implements IoLoop, WorkQueue.Owner {
     return Duration.ofNanos(Math.max(0, late));
   }
 
+  /** How a timer has failed lately. Repeated tasks are timers. Any thread. */
+  public Optional<String> recentFailure() {
+    return reports.recent();
+  }
+
   @Override
   public EventLoop eventLoop() {
     return executor;
@@ -86,7 +91,7 @@ public final class NettyLoop implements IoLoop, WorkQueue.Owner {
   @Override
   public void execute(Runnable task) {
     if (!executor.isShuttingDown()) {
-      executor.execute(() -> run(task));
+      executor.execute(() -> run(task, reports::log));
     }
   }
 
@@ -101,34 +106,20 @@ public final class NettyLoop implements IoLoop, WorkQueue.Owner {
             () -> {
               lateness.record(nanoTime() - due);
               work.lateness().onTimer(due);
-              run(task);
+              run(task, reports::report);
             },
             delay.toNanos(),
             TimeUnit.NANOSECONDS);
     return () -> planned.cancel(false);
   }
 
-  private void run(Runnable task) {
+  private void run(Runnable task, BiConsumer<String, Throwable> onFailure) {
     try {
       work.lateness().run(task, task);
     } catch (Throwable bug) {
-      FatalError.exitIfFatal(bug);
       failures.increment();
-      log(bug);
+      onFailure.accept("a task of the loop", bug);
     }
-  }
-
-  /** One in ten seconds: what arrives from the network can make thousands of tasks fail. */
-  private void log(Throwable bug) {
-    long now = nanoTime();
-    if (now - lastLogged < LOG_PAUSE_NANOS) {
-      notLogged++;
-      return;
-    }
-    String more = notLogged == 0 ? "" : " (" + notLogged + " more since the last message)";
-    LOG.log(Level.ERROR, "a task of the loop failed" + more, bug);
-    lastLogged = now;
-    notLogged = 0;
   }
 
   /** Ends the thread; what is planned never runs. */

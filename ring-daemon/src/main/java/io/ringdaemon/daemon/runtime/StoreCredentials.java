@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.runtime;
 
 import io.ringdaemon.daemon.config.Secret;
+import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.gossip.mesh.security.TlsCredentials;
 import io.ringdaemon.gossip.mesh.security.WatchedFiles;
 import io.ringdaemon.store.Backend;
@@ -92,7 +93,10 @@ public final class StoreCredentials {
     watched.add(files);
     var unused =
         checks.scheduleWithFixedDelay(
-            files::check, PERIOD_SECONDS, PERIOD_SECONDS, TimeUnit.SECONDS);
+            TaskFailures.OFF_THE_LOOP.guarded("the check of a store's files", files::check),
+            PERIOD_SECONDS,
+            PERIOD_SECONDS,
+            TimeUnit.SECONDS);
   }
 
   /** Reads changed files now. Blocks. */

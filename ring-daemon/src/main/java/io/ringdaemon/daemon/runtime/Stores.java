@@ -12,6 +12,7 @@ import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.RemoteKvStore;
 import io.ringdaemon.store.consul.ConsulBackend;
 import io.ringdaemon.store.consul.ConsulConfig;
+import io.ringdaemon.store.etcd.ClusterTrust;
 import io.ringdaemon.store.etcd.EtcdConfig;
 import io.ringdaemon.store.etcd.EtcdStore;
 import io.ringdaemon.store.multi.MultiKvStore;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The stores of a daemon's rings. Rings that are kept at the same place share a store and its
@@ -33,6 +35,7 @@ public final class Stores {
   private final Optional<GossipKvStore> gossip;
   private final Metrics metrics;
   private final KvStore memory;
+  private final Function<String, ClusterTrust> trusts;
   private final StoreCredentials credentials = new StoreCredentials();
 
   /** The mesh whose trusted time counts for all stores; empty if the host's clock does. */
@@ -45,13 +48,22 @@ public final class Stores {
 
   /** {@code gossip}: there if {@link DaemonConfig#gossips}. */
   public Stores(World world, Optional<GossipKvStore> gossip, Metrics metrics) {
-    this(world, gossip, false, metrics);
+    this(world, gossip, false, ring -> new ClusterTrust(), metrics);
   }
 
   /**
-   * {@code sharesTime}: the mesh has the daemons of the stored rings, and compares their clocks.
+   * For a daemon.
+   *
+   * @param sharesTime the mesh has the daemons of the stored rings, and compares their clocks
+   * @param trusts see {@link EtcdClusters#trustFor}
    */
-  public Stores(World world, Optional<GossipKvStore> gossip, boolean sharesTime, Metrics metrics) {
+  public Stores(
+      World world,
+      Optional<GossipKvStore> gossip,
+      boolean sharesTime,
+      Function<String, ClusterTrust> trusts,
+      Metrics metrics) {
+    this.trusts = trusts;
     this.clock = gossip.filter(any -> sharesTime);
     this.world = clock.map(GossipKvStore::world).orElse(world);
     this.gossip = gossip;
@@ -65,11 +77,11 @@ public final class Stores {
         ring,
         key,
         kvstore,
-        kvstore.store() == Store.MULTI ? multi(kvstore) : one(kvstore.store(), kvstore),
+        kvstore.store() == Store.MULTI ? multi(ring, kvstore) : one(ring, kvstore.store(), kvstore),
         world,
         gossip.filter(any -> kvstore.used().contains(Store.MEMBERLIST)),
         switch (kvstore.store()) {
-          case ETCD -> Optional.of(etcd(kvstore.etcd()).backend());
+          case ETCD -> Optional.of(etcd(ring, kvstore.etcd()).backend());
           case CONSUL -> Optional.of(consul(kvstore.consul()).backend());
           default -> Optional.empty();
         });
@@ -81,7 +93,8 @@ public final class Stores {
    * @param memory that it may take, in bytes
    */
   public <T> StoredMap<T> map(KvStoreConfig kvstore, StoredMap.ValueCodec<T> codec, long memory) {
-    Remote remote = kvstore.store() == Store.ETCD ? etcd(kvstore.etcd()) : consul(kvstore.consul());
+    Remote remote =
+        kvstore.store() == Store.ETCD ? etcd("", kvstore.etcd()) : consul(kvstore.consul());
     return remote.store().map(kvstore.prefix(), codec, memory);
   }
 
@@ -98,19 +111,19 @@ public final class Stores {
         .toList();
   }
 
-  private KvStore one(Store store, KvStoreConfig kvstore) {
+  private KvStore one(String ring, Store store, KvStoreConfig kvstore) {
     return switch (store) {
       case MEMBERLIST -> gossip.orElseThrow();
       case INMEMORY -> memory;
-      case ETCD -> etcd(kvstore.etcd()).store();
+      case ETCD -> etcd(ring, kvstore.etcd()).store();
       case CONSUL -> consul(kvstore.consul()).store();
       case MULTI -> throw new IllegalStateException("no store of kind " + store);
     };
   }
 
-  private KvStore multi(KvStoreConfig kvstore) {
+  private KvStore multi(String ring, KvStoreConfig kvstore) {
     Map<String, KvStore> both = new LinkedHashMap<>();
-    kvstore.used().forEach(store -> both.put(store.word(), one(store, kvstore)));
+    kvstore.used().forEach(store -> both.put(store.word(), one(ring, store, kvstore)));
     return new MultiKvStore(world, both, settings(kvstore), metrics);
   }
 
@@ -119,12 +132,13 @@ public final class Stores {
     return new MultiKvStore.Settings(multi.primary(), multi.mirrorEnabled(), multi.mirrorTimeout());
   }
 
-  private Remote etcd(KvStoreConfig.Etcd options) {
+  /** {@code ring}: that needs it; empty for a map. */
+  private Remote etcd(String ring, KvStoreConfig.Etcd options) {
     return remotes.computeIfAbsent(
         options,
         same -> {
           EtcdConfig config = StoreOptions.etcd(options);
-          Backend backend = EtcdStore.open(config);
+          Backend backend = EtcdStore.open(config, trusts.apply(ring));
           credentials.watch(
               backend, options.passwordFile(), options::secret, config.password(), config.tls());
           return remote(

@@ -110,7 +110,7 @@ public final class Drain implements Feature {
             () -> rings.values().stream().flatMap(ring -> ring.obstacleToDrain().stream()).toList(),
             on -> node.dataDir().write(file, () -> on ? "drained\n" : ""));
     if (file.toFile().length() > 0) {
-      node.work().execute(Lane.OPERATIONS, () -> drain.set(true));
+      node.world().loop().execute(() -> drain.set(true)); // in a lane, the rings could start first
     }
     return drain;
   }

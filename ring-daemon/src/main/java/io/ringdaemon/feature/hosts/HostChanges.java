@@ -72,7 +72,7 @@ public final class HostChanges implements Feature {
   private final Supplier<List<Peer>> members; // with this node
   private final Map<String, Vote> votes; // by ring
   private final Map<String, Unvoted> unvoted;
-  private final Supplier<String> reload;
+  private final Supplier<CompletionStage<String>> reload;
   private final Supplier<CompletionStage<Void>> retire;
   private final String self; // gossip address
 
@@ -82,7 +82,7 @@ public final class HostChanges implements Feature {
       Supplier<List<Peer>> members,
       Map<String, Vote> votes,
       Map<String, Unvoted> unvoted,
-      Supplier<String> reload,
+      Supplier<CompletionStage<String>> reload,
       Supplier<CompletionStage<Void>> retire) {
     this.work = WorkQueue.of(loop);
     this.self = self;
@@ -93,9 +93,12 @@ public final class HostChanges implements Feature {
     this.retire = retire;
   }
 
-  /** {@code reload} blocks, and returns why the configuration was refused, or an empty text. */
+  /**
+   * {@code reload} blocks. It then completes with why the configuration was refused, or with an
+   * empty text once it is in effect.
+   */
   public static Feature start(
-      NodeContext node, Map<String, RingRuntime> rings, Supplier<String> reload) {
+      NodeContext node, Map<String, RingRuntime> rings, Supplier<CompletionStage<String>> reload) {
     Map<String, Vote> votes = new TreeMap<>();
     Map<String, Unvoted> unvoted = new LinkedHashMap<>();
     rings.forEach(
@@ -243,6 +246,7 @@ public final class HostChanges implements Feature {
 
   private CompletionStage<Response> reload(Request request, Vote vote) {
     return CompletableFuture.supplyAsync(reload)
+        .thenCompose(applied -> applied)
         .thenCompose(
             refused ->
                 refused.isEmpty()

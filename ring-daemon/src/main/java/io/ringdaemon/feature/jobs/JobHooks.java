@@ -74,15 +74,18 @@ final class JobHooks {
       return;
     }
     Duration pause = config.enabled() ? POLL : POLL_WITHOUT_HOOKS;
-    var unused =
-        step.get()
-            .whenComplete(
-                (achieved, failure) ->
-                    world
-                        .loop()
-                        .after(
-                            failure == null && achieved ? Duration.ZERO : pause,
-                            () -> repeat(step)));
+    CompletionStage<Boolean> begun = CompletableFuture.completedFuture(false);
+    try {
+      begun = step.get();
+    } finally { // the loop reports an exception
+      var unused =
+          begun.whenComplete(
+              (achieved, failure) ->
+                  world
+                      .loop()
+                      .after(
+                          failure == null && achieved ? Duration.ZERO : pause, () -> repeat(step)));
+    }
   }
 
   /** Those that this node decides on. */

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.targets;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
+import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.internal.Heap;
@@ -95,7 +96,8 @@ public final class Targets implements Feature {
   }
 
   private static void repeat(ScheduledExecutorService threads, Runnable task) {
-    var unused = threads.scheduleWithFixedDelay(task, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    Runnable guarded = TaskFailures.OFF_THE_LOOP.guarded("the update of scrape targets", task);
+    var unused = threads.scheduleWithFixedDelay(guarded, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   @Override

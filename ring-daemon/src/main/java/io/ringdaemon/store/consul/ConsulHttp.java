@@ -21,16 +21,21 @@ import java.nio.ByteBuffer;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +70,7 @@ final class ConsulHttp implements AutoCloseable {
   private final ConsulConfig config;
   private volatile HttpClient client;
   private volatile String token;
-  private volatile String host;
+  private final AtomicReference<String> host = new AtomicReference<>("");
   private final Map<Object, CompletableFuture<?>> pending = new ConcurrentHashMap<>();
 
   /** Fails with {@link IllegalArgumentException} on bad certificates. */
@@ -73,8 +78,7 @@ final class ConsulHttp implements AutoCloseable {
     this.config = config;
     this.client = newClient(config);
     this.token = config.token();
-    this.host = config.host();
-    resolve();
+    moveOn("");
   }
 
   private static HttpClient newClient(ConsulConfig config) {
@@ -95,22 +99,41 @@ final class ConsulHttp implements AutoCloseable {
   }
 
   /**
-   * Uses the host's address if {@code tls_server_name} is set: Java looks for that name in the
-   * certificate only if the host is an address. Java's client also refuses a name with an
-   * underscore.
+   * Chooses where requests go after those to {@code failed} have failed: the next of the name and
+   * its addresses. Java's client would only ever try the first address. Blocks.
+   *
+   * <p>Java looks for {@code tls_server_name} in the certificate only if the host is an address,
+   * and for the host's name only if it isn't. It also refuses a name with an underscore.
    */
-  private void resolve() {
-    if (config.tls().filter(tls -> !tls.serverName().isEmpty()).isPresent()
-        || config.host().contains("_")) {
-      try {
-        URL given = URI.create("https://" + config.host()).toURL();
-        InetAddress found = InetAddress.getByName(given.getHost());
-        String address = found.getHostAddress();
-        String text = found instanceof Inet6Address ? "[" + address + "]" : address;
-        host = text + (given.getPort() < 0 ? "" : ":" + given.getPort());
-      } catch (IOException unknown) {
-        host = config.host(); // requests will report it
-      }
+  private void moveOn(String failed) {
+    boolean needsAddress =
+        config.tls().filter(tls -> !tls.serverName().isEmpty()).isPresent()
+            || config.host().contains("_");
+    List<String> addresses = needsAddress || config.tls().isEmpty() ? addresses() : List.of();
+    List<String> targets = new ArrayList<>();
+    if (!needsAddress || addresses.isEmpty()) { // without an address, requests will report that
+      targets.add(config.host());
+    }
+    if (needsAddress || addresses.size() > 1) {
+      targets.addAll(addresses);
+    }
+    host.compareAndSet(failed, targets.get((targets.indexOf(failed) + 1) % targets.size()));
+  }
+
+  /** Sorted, because a server of DNS may change their order each time. Blocks. */
+  private List<String> addresses() {
+    try {
+      URL given = URI.create("https://" + config.host()).toURL();
+      String port = given.getPort() < 0 ? "" : ":" + given.getPort();
+      return Stream.of(InetAddress.getAllByName(given.getHost()))
+          .map(
+              it ->
+                  (it instanceof Inet6Address ? "[%s]%s" : "%s%s")
+                      .formatted(it.getHostAddress(), port))
+          .sorted()
+          .toList();
+    } catch (IOException unknown) {
+      return List.of();
     }
   }
 
@@ -153,9 +176,9 @@ final class ConsulHttp implements AutoCloseable {
 
   private CompletableFuture<ConsulResponse> send(
       String method, String path, BodyPublisher body, Duration limit) {
-    String target = host;
+    String target = Objects.requireNonNull(host.get());
     if (target.contains("_")) {
-      var unused = CompletableFuture.runAsync(this::resolve);
+      var unused = CompletableFuture.runAsync(() -> moveOn(target));
       return CompletableFuture.failedFuture(
           ConsulFailure.of(config, new UnresolvedAddressException(), limit));
     }
@@ -181,7 +204,12 @@ final class ConsulHttp implements AutoCloseable {
               pending.remove(id);
               if (failure != null) {
                 sent.cancel(true);
-                var unusedLookup = CompletableFuture.runAsync(this::resolve); // it may have moved
+              }
+              // A proxy that needs the name may answer 404 at an address, but without an index.
+              if (failure == null
+                  ? !done.found() && done.index() == 0
+                  : !(failure instanceof CancellationException)) {
+                var unusedLookup = CompletableFuture.runAsync(() -> moveOn(target));
               }
             });
     return answer;

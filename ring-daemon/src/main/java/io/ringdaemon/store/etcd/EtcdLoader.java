@@ -5,24 +5,18 @@ import java.lang.reflect.InvocationTargetException;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.util.Set;
 
 /**
- * Loads etcd's libraries, and the classes of this package that use them. The launcher keeps these
+ * Loads etcd's libraries, and the package {@code client}, which uses them. The launcher keeps these
  * jars off the class path, where each search for a plug-in would open them, and names them in
  * {@link #JARS}. Without that property they are on the class path.
+ *
+ * <p>Java treats classes of different loaders as different packages. So no package is split between
+ * them, and the compiler finds each call that would fail.
  */
 final class EtcdLoader extends URLClassLoader {
   private static final String JARS = "ring-daemon.etcd.jars";
-  private static final String PACKAGE = EtcdLoader.class.getPackageName() + ".";
-
-  /** The other classes of this package are loaded here. */
-  private static final Set<String> SHARED =
-      Set.of(
-          EtcdStore.class.getName(),
-          EtcdConfig.class.getName(),
-          EtcdSpace.class.getName(),
-          SpaceWatch.class.getName());
+  private static final String PACKAGE = EtcdLoader.class.getPackageName() + ".client.";
 
   private static final ClassLoader LOADER =
       System.getProperty(JARS, "").isEmpty()
@@ -41,13 +35,13 @@ final class EtcdLoader extends URLClassLoader {
     }
   }
 
-  static EtcdStore backend(EtcdConfig config) {
+  static EtcdStore backend(EtcdConfig config, ClusterTrust trust) {
     try {
       return LOADER
           .loadClass(PACKAGE + "EtcdBackend")
           .asSubclass(EtcdStore.class)
-          .getConstructor(EtcdConfig.class)
-          .newInstance(config);
+          .getConstructor(EtcdConfig.class, ClusterTrust.class)
+          .newInstance(config, trust);
     } catch (ReflectiveOperationException failed) {
       if (failed instanceof InvocationTargetException
           && failed.getCause() instanceof RuntimeException refused) {
@@ -59,7 +53,7 @@ final class EtcdLoader extends URLClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!name.startsWith(PACKAGE) || SHARED.contains(name)) {
+    if (!name.startsWith(PACKAGE)) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {

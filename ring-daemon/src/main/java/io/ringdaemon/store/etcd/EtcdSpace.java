@@ -19,7 +19,7 @@ public record EtcdSpace(long quota, long used, long keys, long revision, long co
   private static final String COMPACTED_AT = "etcd_debugging_mvcc_compact_revision";
 
   /** Reads the lines of etcd's {@code /metrics}. Empty if a number is missing. */
-  static Optional<EtcdSpace> of(Stream<String> metrics) {
+  public static Optional<EtcdSpace> of(Stream<String> metrics) {
     Map<String, Long> found = new HashMap<>();
     metrics
         .map(line -> line.split(" ", -1))
@@ -52,7 +52,7 @@ public record EtcdSpace(long quota, long used, long keys, long revision, long co
    * Whether half of the quota is used, and a compaction would help. It wouldn't if the space is
    * taken by many keys that are seldom written.
    */
-  boolean isFillingUp() {
+  public boolean isFillingUp() {
     return share() >= 0.5 && oldRevisions() > 2 * keys;
   }
 }

@@ -4,18 +4,23 @@ import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.StoreLock;
 import io.ringdaemon.time.World;
 
-/** What code outside {@link EtcdLoader} sees of {@link EtcdBackend}. */
+/** What the daemon sees of the client for etcd, which {@link EtcdLoader} loads. */
 public interface EtcdStore extends Backend {
   /**
    * Connects at the first request. Fails with {@link IllegalArgumentException} on bad certificates.
    */
-  static EtcdStore open(EtcdConfig config) {
-    return EtcdLoader.backend(config);
+  static EtcdStore open(EtcdConfig config, ClusterTrust trust) {
+    return EtcdLoader.backend(config, trust);
   }
 
   /** Starts to check how full etcd is. The caller stops it. */
   SpaceWatch watchSpace();
 
-  /** See {@link EtcdLock#EtcdLock}. */
+  /**
+   * The lock of a ring's leader.
+   *
+   * @param prefix of all candidates' keys, outside the rings' own keys
+   * @param candidate written into the key, for people who read it
+   */
   StoreLock lock(World world, String prefix, String candidate);
 }

@@ -1,4 +1,6 @@
-/** Stores rings and locks in etcd. No other package uses jetcd. */
+/**
+ * What the daemon knows of etcd, without its libraries. Only the package {@code client} has them.
+ */
 @NullMarked
 package io.ringdaemon.store.etcd;
 

@@ -7,6 +7,7 @@ import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.ringdaemon.LoneNode;
+import io.ringdaemon.daemon.runtime.EtcdClustersTest;
 import io.ringdaemon.feature.drain.DrainTest;
 import io.ringdaemon.feature.elections.ElectionsTest;
 import io.ringdaemon.feature.hosts.HostChangesTest;
@@ -86,6 +87,7 @@ final class OpenApiTest {
 
   private static Feature targets;
   private static Feature pools;
+  private static Feature etcd;
   private static Feature elections;
 
   private final FakePairs pairs = new FakePairs();
@@ -97,6 +99,7 @@ final class OpenApiTest {
           .with(HostChangesTest.feature(NODE))
           .with(new Snapshots(NODE.world, Runnable::run, List.of(NODE.member), List.of()))
           .with(RegistrationsTest.feature(NODE))
+          .with(etcd)
           .with(pools)
           .with(elections)
           .with(targets);
@@ -106,6 +109,7 @@ final class OpenApiTest {
   @BeforeAll
   static void start(@TempDir Path folder) throws IOException {
     targets = TargetsTest.feature(folder);
+    etcd = EtcdClustersTest.feature(NODE, folder);
     LonePools.addStuck(PoolKind.POOL, NODE);
     LonePools.addStuck(PoolKind.ELECTION, NODE);
     elections = ElectionsTest.feature(NODE, folder);
@@ -385,6 +389,7 @@ final class OpenApiTest {
     calls.add(new Call("GET " + stderr, "/api/v1/jobs/k/runs/1/stderr"));
     site.postJson("/api/v1/jobs/k/end?lost", "");
     calls.add(new Call("POST /api/v1/jobs/{job}/end", "/api/v1/jobs/k/end?epoch=" + epoch));
+    calls.add(new Call("POST /api/v1/etcd/clusters/{id}/accept", "/api/v1/etcd/clusters/b/accept"));
     calls.addAll(poolCalls());
     calls.addAll(electionCalls());
     calls.add(new Call("POST /jobs", "/jobs", FORM, "job=j&action=pause"));

@@ -12,11 +12,13 @@ import io.ringdaemon.vote.VoterList;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Site;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +33,11 @@ public class HostChangesTest {
   }
 
   private static Feature feature(LoneNode node, String voter, String refusal) {
+    return feature(node, voter, vote -> CompletableFuture.completedFuture(refusal));
+  }
+
+  private static Feature feature(
+      LoneNode node, String voter, Function<Vote, CompletionStage<String>> reload) {
     var voters = new VoterList(List.of(voter));
     Vote vote =
         node.create(
@@ -52,7 +59,7 @@ public class HostChangesTest {
         List::of,
         Map.of("default", vote),
         Map.of(),
-        () -> refusal,
+        () -> reload.apply(vote),
         () -> CompletableFuture.completedFuture(null));
   }
 
@@ -63,6 +70,27 @@ public class HostChangesTest {
       assertThat(site.postJson("/api/v1/retire", "").body()).contains("409", "is a voter");
       assertThat(site.postJson("/api/v1/rings/default/voters/reload", "").body())
           .contains("409", "not YAML");
+    }
+  }
+
+  @Test
+  void aReloadAnswersWithTheNewListAlthoughTheLoopTakesItUpLate() {
+    try (LoneNode node = new LoneNode()) {
+      Function<Vote, CompletionStage<String>> late =
+          vote -> {
+            CompletableFuture<String> done = new CompletableFuture<>();
+            Runnable apply =
+                () -> {
+                  vote.configure(new VoterList(List.of("new:1")));
+                  done.complete("");
+                };
+            node.world.loop().after(Duration.ofSeconds(1), apply);
+            return done;
+          };
+      Site site = node.site(new FakeService().with(feature(node, "old:1", late)));
+
+      assertThat(site.postJson("/api/v1/rings/default/voters/reload", "").body())
+          .contains("\"configured\":[\"new:1\"]");
     }
   }
 

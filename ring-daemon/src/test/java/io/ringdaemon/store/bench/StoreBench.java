@@ -32,9 +32,10 @@ import io.ringdaemon.store.RemoteKvStore;
 import io.ringdaemon.store.consul.ConsulBackend;
 import io.ringdaemon.store.consul.ConsulConfig;
 import io.ringdaemon.store.consul.ConsulServer;
-import io.ringdaemon.store.etcd.EtcdBackend;
+import io.ringdaemon.store.etcd.ClusterTrust;
 import io.ringdaemon.store.etcd.EtcdConfig;
 import io.ringdaemon.store.etcd.EtcdServer;
+import io.ringdaemon.store.etcd.client.EtcdBackend;
 import io.ringdaemon.time.World;
 import io.ringdaemon.token.Tokens;
 import java.net.URI;
@@ -170,7 +171,8 @@ public final class StoreBench {
             Duration.ofSeconds(5),
             "",
             "",
-            Optional.empty()));
+            Optional.empty()),
+        new ClusterTrust());
   }
 
   private static ConsulBackend backend(ConsulServer consul, World world, double watchRate) {

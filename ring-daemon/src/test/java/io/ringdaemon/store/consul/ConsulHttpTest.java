@@ -22,12 +22,22 @@ class ConsulHttpTest {
     assertThat(TwoAddresses.run(ConsulHttpTest.class, folder, "")).endsWith("found");
   }
 
-  /** Only with a server name does the client look the host up itself. Neither server answers. */
+  @Test
+  @Tag("slow")
+  void theNextAddressOfANameIsUsedAfterAFailedRequest(@TempDir Path folder) throws IOException {
+    assertThat(TwoAddresses.run(ConsulHttpTest.class, folder, "plain")).endsWith("found");
+  }
+
+  /** Neither server answers. With an argument, the name keeps both addresses. */
   public static void main(String[] args) throws IOException {
     try (var moved = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var old = new ServerSocket(moved.getLocalPort(), 1, InetAddress.getByName("127.0.0.2"));
-        var http = new ConsulHttp(config(TwoAddresses.HOST + ":" + old.getLocalPort()))) {
-      TwoAddresses.moveTo("127.0.0.1");
+        var http =
+            new ConsulHttp(
+                config(TwoAddresses.HOST + ":" + old.getLocalPort(), args[0].isEmpty()))) {
+      if (args[0].isEmpty()) {
+        TwoAddresses.moveTo("127.0.0.1");
+      }
       keepAsking(http);
       moved.setSoTimeout(30_000);
       moved.accept().close();
@@ -40,10 +50,16 @@ class ConsulHttpTest {
     var unused = http.get("/").whenCompleteAsync((answer, failure) -> keepAsking(http));
   }
 
-  private static ConsulConfig config(String host) {
+  private static ConsulConfig config(String host, boolean hasTls) {
     Duration limit = Duration.ofMillis(100);
     Tls tls = new Tls("", "", "", "consul.test", true, List.of(), "");
     return new ConsulConfig(
-        host, "", limit, limit, false, ConsulConfig.WatchRate.DEFAULT, Optional.of(tls));
+        host,
+        "",
+        limit,
+        limit,
+        false,
+        ConsulConfig.WatchRate.DEFAULT,
+        Optional.of(tls).filter(any -> hasTls));
   }
 }

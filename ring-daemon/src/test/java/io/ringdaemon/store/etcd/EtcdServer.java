@@ -57,7 +57,7 @@ public final class EtcdServer extends RealServer {
   }
 
   /** Starts a cluster, and adds its members to {@code started}. Its leader outlasts stalls. */
-  static void startThree(Path folder, List<EtcdServer> started) throws IOException {
+  public static void startThree(Path folder, List<EtcdServer> started) throws IOException {
     assumeInstalled();
     List<EtcdServer> members = new ArrayList<>();
     for (String name : List.of("a", "b", "c")) {
@@ -86,7 +86,7 @@ public final class EtcdServer extends RealServer {
   }
 
   /** If this member leads, hands the lead to another one. */
-  void stopLeading(List<EtcdServer> members) throws IOException, InterruptedException {
+  public void stopLeading(List<EtcdServer> members) throws IOException, InterruptedException {
     if (status("leader").equals(status("member_id"))) {
       EtcdServer next = members.get((members.indexOf(this) + 1) % members.size());
       post(
@@ -102,12 +102,18 @@ public final class EtcdServer extends RealServer {
 
   @Override
   public void restore(Path file) throws IOException, InterruptedException {
+    restore(file, "--initial-cluster-token=etcd-cluster");
+  }
+
+  /** Another token than etcd's default gives the cluster another ID. */
+  public void restore(Path file, String token) throws IOException, InterruptedException {
     stop();
     wipe();
     etcdctl(
         "snapshot",
         "restore",
         file.toString(),
+        token,
         "--name=" + name,
         "--data-dir=" + data(),
         "--initial-advertise-peer-urls=" + peer(),
@@ -115,7 +121,7 @@ public final class EtcdServer extends RealServer {
     start();
   }
 
-  void etcdctl(String... words) throws IOException, InterruptedException {
+  public void etcdctl(String... words) throws IOException, InterruptedException {
     Assumptions.assumeTrue(program("etcdctl").isPresent(), "apt-get install etcd-client");
     List<String> command =
         new ArrayList<>(
@@ -221,7 +227,7 @@ public final class EtcdServer extends RealServer {
   }
 
   /** How many logins it has begun. */
-  int logins() throws IOException, InterruptedException {
+  public int logins() throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + endpoint() + "/metrics"))
             .timeout(Duration.ofSeconds(30))

@@ -1,4 +1,4 @@
-package io.ringdaemon.store.etcd;
+package io.ringdaemon.store.etcd.client;
 
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthenticateRequest;
@@ -16,6 +16,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.ringdaemon.store.StoreException;
+import io.ringdaemon.store.etcd.EtcdConfig;
 import io.ringdaemon.time.internal.Backoff;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -81,7 +82,7 @@ final class EtcdLogin implements ClientInterceptor {
 
     @Override
     public void applyRequestMetadata(RequestInfo request, Executor unused, MetadataApplier call) {
-      execute(() -> provide(this, call));
+      members.execute(() -> provide(this, call));
     }
   }
 
@@ -103,7 +104,7 @@ final class EtcdLogin implements ClientInterceptor {
     return new SimpleForwardingClientCallListener<>(listener) {
       @Override
       public void onClose(Status status, Metadata trailers) {
-        execute(() -> onAnswer(credentials.sent, status));
+        members.execute(() -> onAnswer(credentials.sent, status));
         super.onClose(says(status, NO_USER) ? EXPIRED : status, trailers);
       }
     };
@@ -111,15 +112,11 @@ final class EtcdLogin implements ClientInterceptor {
 
   /** For the next login, which needn't wait. */
   void usePassword(String next) {
-    execute(
+    members.execute(
         () -> {
           password = next;
           endPauses();
         });
-  }
-
-  private void execute(Runnable task) {
-    var unused = members.after(Duration.ZERO, task);
   }
 
   private void provide(Credentials credentials, MetadataApplier call) {

@@ -1,9 +1,10 @@
-package io.ringdaemon.store.etcd;
+package io.ringdaemon.store.etcd.client;
 
 import io.etcd.jetcd.common.exception.ErrorCode;
 import io.etcd.jetcd.common.exception.EtcdException;
 import io.ringdaemon.store.StoreException;
 import io.ringdaemon.store.StoreException.Reason;
+import io.ringdaemon.store.etcd.EtcdConfig;
 import io.ringdaemon.text.Failures;
 
 /** Converts failures of etcd to messages that say what to do. */

@@ -1,4 +1,4 @@
-package io.ringdaemon.store.etcd;
+package io.ringdaemon.store.etcd.client;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -7,9 +7,13 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.SslContext;
+import io.ringdaemon.store.Tls;
+import io.ringdaemon.store.etcd.EtcdConfig;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
@@ -34,25 +38,24 @@ final class EtcdClient {
         .build();
   }
 
-  /** Fails with {@link IllegalArgumentException} on bad certificates. */
-  static ManagedChannel channel(EtcdConfig config, String endpoint) {
-    String serverName = config.tls().map(tls -> tls.serverName()).orElse("");
+  /** Reads the certificates. Fails with {@link IllegalArgumentException} on bad ones. */
+  static Optional<SslContext> tls(EtcdConfig config) {
+    return config.tls().map(tls -> tls.context(GrpcSslContexts.forClient(), "etcd"));
+  }
+
+  static ManagedChannel channel(EtcdConfig config, Optional<SslContext> tls, EtcdAddress address) {
+    String serverName = config.tls().map(Tls::serverName).orElse("");
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(
-                "ip:///" + endpoint) // jetcd's resolver, which takes names too
+                "ip:///" + address.socket()) // jetcd's resolver, which takes names too
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) config.dialTimeout().toMillis())
             .keepAliveTime(KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
             .keepAliveTimeout(2 * config.dialTimeout().toMillis(), TimeUnit.MILLISECONDS)
             .maxInboundMessageSize(MAX_ANSWER);
-    config
-        .tls()
-        .ifPresentOrElse(
-            tls -> builder.sslContext(tls.context(GrpcSslContexts.forClient(), "etcd")),
-            builder::usePlaintext);
-    if (!serverName.isEmpty()) {
-      builder.overrideAuthority(serverName);
-    }
-    return builder.build();
+    tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
+    return builder
+        .overrideAuthority(serverName.isEmpty() ? address.endpoint() : serverName)
+        .build();
   }
 
   static ThreadFactory threads(String name) {

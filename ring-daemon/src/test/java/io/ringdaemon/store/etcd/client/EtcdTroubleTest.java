@@ -1,4 +1,4 @@
-package io.ringdaemon.store.etcd;
+package io.ringdaemon.store.etcd.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,9 @@ import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.RealClient;
 import io.ringdaemon.store.StoreTroubleContract;
 import io.ringdaemon.store.TcpProxy;
+import io.ringdaemon.store.etcd.ClusterTrust;
+import io.ringdaemon.store.etcd.EtcdConfig;
+import io.ringdaemon.store.etcd.EtcdServer;
 import io.ringdaemon.time.World;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,12 +31,8 @@ class EtcdTroubleTest extends StoreTroubleContract {
   protected Backend backend(World world, int port, Duration requestTimeout) {
     return new EtcdBackend(
         new EtcdConfig(
-            List.of("127.0.0.1:" + port),
-            requestTimeout,
-            requestTimeout,
-            "",
-            "",
-            Optional.empty()));
+            List.of("127.0.0.1:" + port), requestTimeout, requestTimeout, "", "", Optional.empty()),
+        new ClusterTrust());
   }
 
   private EtcdServer etcd() throws Exception {
@@ -41,7 +40,7 @@ class EtcdTroubleTest extends StoreTroubleContract {
   }
 
   private RealClient client(EtcdConfig config) throws Exception {
-    return client(world -> new EtcdBackend(config));
+    return client(world -> new EtcdBackend(config, new ClusterTrust()));
   }
 
   private static EtcdConfig config(List<String> endpoints, String user, String password) {
@@ -82,14 +81,14 @@ class EtcdTroubleTest extends StoreTroubleContract {
     EtcdServer etcd = EtcdServer.start(folder, "--quota-backend-bytes=4000000");
     open.add(etcd);
     EtcdConfig config = config(List.of(etcd.endpoint()), "", "");
-    assertThat(EtcdMetrics.read(config, etcd.endpoint()).isFillingUp()).isFalse();
+    assertThat(EtcdMetrics.read(config, EtcdAddress.of(etcd.endpoint())).isFillingUp()).isFalse();
     Awaitility.await("it fills up")
         .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofMillis(10))
         .until(
             () -> {
               etcd.put("other", new byte[100_000]);
-              return EtcdMetrics.read(config, etcd.endpoint()).isFillingUp();
+              return EtcdMetrics.read(config, EtcdAddress.of(etcd.endpoint())).isFillingUp();
             });
     RealClient one = client(config);
     Awaitility.await("it is full")
@@ -108,7 +107,7 @@ class EtcdTroubleTest extends StoreTroubleContract {
     assertThat(trouble(one)).as("although reads work").isPresent();
 
     etcd.compact();
-    assertThat(EtcdMetrics.read(config, etcd.endpoint()).isFillingUp()).isFalse();
+    assertThat(EtcdMetrics.read(config, EtcdAddress.of(etcd.endpoint())).isFillingUp()).isFalse();
     etcd.etcdctl("defrag");
     etcd.etcdctl("alarm", "disarm");
     untilWell(one);
@@ -128,7 +127,7 @@ class EtcdTroubleTest extends StoreTroubleContract {
     open.add(etcd);
     authenticate(etcd);
     EtcdConfig config = config(List.of(etcd.endpoint()), "root", "secret");
-    try (EtcdBackend backend = new EtcdBackend(config)) {
+    try (EtcdBackend backend = new EtcdBackend(config, new ClusterTrust())) {
       backend.read("a").toCompletableFuture().join();
       Awaitility.await("the token expires").pollDelay(Duration.ofSeconds(3)).until(() -> true);
       assertThat(backend.write("a", new byte[1], 0)).succeedsWithin(LONG);
@@ -148,7 +147,10 @@ class EtcdTroubleTest extends StoreTroubleContract {
     RealClient unentitled = client(config(List.of(etcd.endpoint()), "nobody", "known"));
     untilTrouble(unentitled, "user \"nobody\" may not use this key");
     assertThat(sees(right, "a")).isTrue();
-    assertThat(EtcdMetrics.read(config(List.of(etcd.endpoint()), "", ""), etcd.endpoint()).quota())
+    assertThat(
+            EtcdMetrics.read(
+                    config(List.of(etcd.endpoint()), "", ""), EtcdAddress.of(etcd.endpoint()))
+                .quota())
         .as("the quota needs no rights")
         .isEqualTo(2L << 30);
   }
@@ -180,7 +182,8 @@ class EtcdTroubleTest extends StoreTroubleContract {
   void aWrongPasswordIsTriedWithGrowingPausesAndANewOneAtOnce() throws Exception {
     EtcdServer etcd = etcd();
     authenticate(etcd);
-    try (EtcdBackend backend = new EtcdBackend(config(List.of(etcd.endpoint()), "root", "guess"))) {
+    try (EtcdBackend backend =
+        new EtcdBackend(config(List.of(etcd.endpoint()), "root", "guess"), new ClusterTrust())) {
       long began = System.nanoTime();
       Awaitility.await("four logins")
           .atMost(Duration.ofMinutes(2))
@@ -193,7 +196,7 @@ class EtcdTroubleTest extends StoreTroubleContract {
                 return etcd.logins() == 4;
               });
       assertThat(Duration.ofNanos(System.nanoTime() - began))
-          .isGreaterThan(Duration.ofMillis(500 + 1_000 + 2_000));
+          .isGreaterThan(Duration.ofMillis(250 + 500 + 1_000)); // chance may halve each pause
 
       backend.renewCredentials("secret");
       assertThat(backend.read("a")).succeedsWithin(LONG);
@@ -204,7 +207,7 @@ class EtcdTroubleTest extends StoreTroubleContract {
   void noRequestFailsWhenAuthenticationIsTurnedOnAndOff() throws Exception {
     EtcdServer etcd = etcd();
     try (EtcdBackend backend =
-        new EtcdBackend(config(List.of(etcd.endpoint()), "root", "secret"))) {
+        new EtcdBackend(config(List.of(etcd.endpoint()), "root", "secret"), new ClusterTrust())) {
       assertThat(backend.write("before", new byte[1], 0)).succeedsWithin(LONG);
 
       authenticate(etcd);

@@ -1,10 +1,13 @@
-package io.ringdaemon.store.etcd;
+package io.ringdaemon.store.etcd.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.etcd.jetcd.Lease;
 import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.Stored;
+import io.ringdaemon.store.etcd.ClusterTrust;
+import io.ringdaemon.store.etcd.EtcdConfig;
+import io.ringdaemon.store.etcd.EtcdServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,14 +42,15 @@ class EtcdMembersTest {
 
   private static EtcdBackend backend() {
     List<String> endpoints = MEMBERS.stream().map(EtcdServer::endpoint).toList();
-    return new EtcdBackend(new EtcdConfig(endpoints, NEVER, NEVER, "", "", Optional.empty()));
+    return new EtcdBackend(
+        new EtcdConfig(endpoints, NEVER, NEVER, "", "", Optional.empty()), new ClusterTrust());
   }
 
   /** Freezes the member in use, as a follower: an election would fail requests by itself. */
   private static EtcdServer freezeMemberOf(EtcdBackend backend) throws Exception {
     EtcdServer used =
         MEMBERS.stream()
-            .filter(it -> it.endpoint().equals(backend.endpoint()))
+            .filter(it -> it.endpoint().equals(backend.address().endpoint()))
             .findAny()
             .orElseThrow();
     used.stopLeading(MEMBERS);

@@ -1,4 +1,4 @@
-package io.ringdaemon.store.etcd;
+package io.ringdaemon.store.etcd.client;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -20,11 +20,16 @@ import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.store.StoreException;
 import io.ringdaemon.store.StoreLock;
 import io.ringdaemon.store.Stored;
+import io.ringdaemon.store.etcd.ClusterTrust;
+import io.ringdaemon.store.etcd.EtcdConfig;
+import io.ringdaemon.store.etcd.EtcdStore;
+import io.ringdaemon.store.etcd.SpaceWatch;
 import io.ringdaemon.time.World;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -51,6 +56,7 @@ public final class EtcdBackend implements EtcdStore {
   private static final ByteSequence FIRST_KEY = ByteSequence.from(new byte[] {0});
 
   private final EtcdConfig config;
+  private final ClusterTrust trust;
   private final EtcdMembers members;
   private final EtcdLogin login;
   private final Client client;
@@ -58,9 +64,10 @@ public final class EtcdBackend implements EtcdStore {
   /**
    * Connects at the first request. Fails with {@link IllegalArgumentException} on bad certificates.
    */
-  public EtcdBackend(EtcdConfig config) {
+  public EtcdBackend(EtcdConfig config, ClusterTrust trust) {
     this.config = config;
-    this.members = new EtcdMembers(config);
+    this.trust = trust;
+    this.members = new EtcdMembers(config, trust);
     this.login = new EtcdLogin(config, members);
     this.client = EtcdClient.of(config.username().isEmpty() ? members : login);
   }
@@ -68,19 +75,19 @@ public final class EtcdBackend implements EtcdStore {
   @Override
   public void renewCredentials(String password) {
     if (config.tls().isPresent()) {
-      members.reconnect(config);
+      members.reconnect();
     }
     login.usePassword(password);
   }
 
   @Override
   public SpaceWatch watchSpace() {
-    return new EtcdMetrics(config, this::endpoint);
+    return new EtcdMetrics(config, this::address);
   }
 
-  /** {@code host:port} of the member in use. */
-  String endpoint() {
-    return members.endpoint();
+  /** Of the member in use. */
+  EtcdAddress address() {
+    return members.address();
   }
 
   @Override
@@ -303,7 +310,7 @@ public final class EtcdBackend implements EtcdStore {
     Watch.Watcher watcher =
         client
             .getWatchClient()
-            .watch(EtcdClient.bytes(key), option, new Listener<>(follower, conversion));
+            .watch(EtcdClient.bytes(key), option, new Listener<>(trust, follower, conversion));
     return () -> {
       stopListening.run();
       watcher.close();
@@ -311,12 +318,16 @@ public final class EtcdBackend implements EtcdStore {
   }
 
   /** Reports each error, so that the key is read and watched again. */
-  private record Listener<S>(Follower<S> follower, Function<List<WatchEvent>, S> conversion)
+  private record Listener<S>(
+      ClusterTrust trust, Follower<S> follower, Function<List<WatchEvent>, S> conversion)
       implements Watch.Listener {
     @Override
     public void onNext(WatchResponse response) {
       List<WatchEvent> events = response.getEvents();
-      if (!events.isEmpty()) {
+      Optional<String> refusal = trust.refusal(response.getHeader().getClusterId());
+      if (refusal.isPresent()) {
+        follower.failed(new IllegalStateException(refusal.get()));
+      } else if (!events.isEmpty()) {
         follower.changed(conversion.apply(events));
       }
     }

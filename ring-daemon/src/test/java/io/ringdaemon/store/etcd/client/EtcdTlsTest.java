@@ -1,4 +1,4 @@
-package io.ringdaemon.store.etcd;
+package io.ringdaemon.store.etcd.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +13,9 @@ import io.ringdaemon.store.RemoteKvStore;
 import io.ringdaemon.store.TcpProxy;
 import io.ringdaemon.store.TestCertificate;
 import io.ringdaemon.store.Tls;
+import io.ringdaemon.store.etcd.ClusterTrust;
+import io.ringdaemon.store.etcd.EtcdConfig;
+import io.ringdaemon.store.etcd.EtcdServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -73,12 +76,15 @@ class EtcdTlsTest {
   void withBothCertificatesItWorksAndWithoutItSaysWhy() throws Exception {
     try (EtcdServer etcd = etcd();
         EtcdBackend trusted =
-            new EtcdBackend(config(etcd, cert.toString(), key.toString(), cert.toString()));
+            new EtcdBackend(
+                config(etcd, cert.toString(), key.toString(), cert.toString()),
+                new ClusterTrust());
         RealClient right = client(trusted);
-        EtcdBackend untrusting = new EtcdBackend(config(etcd, "", "", ""));
+        EtcdBackend untrusting = new EtcdBackend(config(etcd, "", "", ""), new ClusterTrust());
         RealClient wrong = client(untrusting)) {
       RealClient.until("it is well", () -> right.store().trouble(KEY.name()).isEmpty());
-      assertThat(EtcdMetrics.read(trusted.config(), etcd.endpoint()).quota()).isPositive();
+      assertThat(EtcdMetrics.read(trusted.config(), EtcdAddress.of(etcd.endpoint())).quota())
+          .isPositive();
       right
           .on(
               () ->
@@ -110,7 +116,7 @@ class EtcdTlsTest {
             "",
             Optional.of(
                 new Tls("", "", folder.resolve("none.pem").toString(), "", false, List.of(), "")));
-    assertThatThrownBy(() -> new EtcdBackend(broken))
+    assertThatThrownBy(() -> new EtcdBackend(broken, new ClusterTrust()))
         .hasMessageContaining("the certificates for etcd can't be used")
         .hasMessageContaining("none.pem");
   }

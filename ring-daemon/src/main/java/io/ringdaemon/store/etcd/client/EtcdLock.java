@@ -1,4 +1,4 @@
-package io.ringdaemon.store.etcd;
+package io.ringdaemon.store.etcd.client;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -7,7 +7,6 @@ import io.etcd.jetcd.Txn;
 import io.etcd.jetcd.common.exception.ErrorCode;
 import io.etcd.jetcd.common.exception.EtcdException;
 import io.etcd.jetcd.kv.TxnResponse;
-import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
@@ -15,11 +14,13 @@ import io.etcd.jetcd.options.DeleteOption;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import io.ringdaemon.store.StoreLock;
+import io.ringdaemon.store.etcd.EtcdConfig;
 import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -73,11 +74,11 @@ public final class EtcdLock extends StoreLock {
         .thenApply(found -> found.getCount() == 0);
   }
 
-  /** The TTL of a lease that no longer exists. Fails again with any other failure. */
-  private static long zeroIfExpired(Throwable failure) {
+  /** Empty if the lease no longer exists. Fails again with any other failure. */
+  private static OptionalLong emptyIfExpired(Throwable failure) {
     Throwable cause = Failures.unwrapped(failure);
     if (cause instanceof EtcdException etcd && etcd.getErrorCode() == ErrorCode.NOT_FOUND) {
-      return 0;
+      return OptionalLong.empty();
     }
     throw new CompletionException(cause);
   }
@@ -139,20 +140,26 @@ public final class EtcdLock extends StoreLock {
           client
               .getLeaseClient()
               .keepAliveOnce(lease)
-              .thenApply(LeaseKeepAliveResponse::getTTL)
-              .exceptionally(EtcdLock::zeroIfExpired),
-          ttl -> {
-            if (ttl <= 0) {
-              giveUp(new IllegalStateException("the lease has ended"));
-            } else {
-              extendFrom(sentAt);
-              checkKeys();
-            }
-          });
+              .thenApply(
+                  it ->
+                      it.getTTL() > 0
+                          ? OptionalLong.of(it.getHeader().getRaftTerm())
+                          : OptionalLong.empty())
+              .exceptionally(EtcdLock::emptyIfExpired),
+          term ->
+              term.ifPresentOrElse(
+                  it -> checkKeys(sentAt, it),
+                  () -> giveUp(new IllegalStateException("the lease has ended"))));
     }
 
-    /** Checks that our key still exists, and whether there is an earlier one. */
-    private void checkKeys() {
+    /**
+     * Checks that our key still exists, and whether there is an earlier one.
+     *
+     * <p>Only this read extends the lock. etcd's leader confirms a renewal without asking the
+     * others, also if it hangs and they have replaced it. A majority confirms the read. If that is
+     * in the renewal's term, the renewal has reached the true leader. A proxy may give no term.
+     */
+    private void checkKeys(long renewedAt, long renewalTerm) {
       ByteSequence all = EtcdClient.bytes(prefix);
       GetOption earlier =
           GetOption.builder()
@@ -170,10 +177,15 @@ public final class EtcdLock extends StoreLock {
           answer -> {
             if (!ownsKey(answer)) {
               giveUp(new IllegalStateException("its key was removed"));
-            } else if (answer.getGetResponses().get(1).getKvs().isEmpty()) {
-              confirmHeld();
+            } else if (renewalTerm != 0 && answer.getHeader().getRaftTerm() != renewalTerm) {
+              continueAfter(Duration.ZERO);
             } else {
-              continueAfter(RETRY_PAUSE);
+              extendFrom(renewedAt);
+              if (answer.getGetResponses().get(1).getKvs().isEmpty()) {
+                confirmHeld();
+              } else {
+                continueAfter(RETRY_PAUSE);
+              }
             }
           });
     }

@@ -1,22 +1,24 @@
-package io.ringdaemon.store.etcd;
+package io.ringdaemon.store.etcd.client;
 
+import com.google.protobuf.Message;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
+import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.ringdaemon.store.etcd.EtcdMembers.Member;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One request to etcd. While it has no answer, {@link EtcdMembers} checks the member. If another
  * member is chosen and the request can be repeated without harm, it is sent there too, and the
- * first answer counts. A write of a key is sent only once.
+ * first answer counts. A write of a key is sent only once. An answer from another cluster is a
+ * failure.
  *
  * <p><b>Threading:</b> called from any thread; state is confined to the thread of {@link
  * EtcdMembers}. <b>Bounds:</b> all attempts share one deadline; at most {@value #MAX_ATTEMPTS}.
@@ -85,13 +88,17 @@ final class EtcdCall<Q, A> extends ClientCall<Q, A> {
   @Override
   public void sendMessage(Q request) {
     if (sent.compareAndSet(false, true)) {
-      var unused =
-          members.after(Duration.ZERO, () -> members.choose(member -> attempt(member, request)));
+      members.execute(() -> members.choose(member -> attempt(member, request)));
     }
   }
 
-  private void attempt(Member member, Q request) {
+  private void attempt(EtcdMember member, Q request) {
     if (done) {
+      return;
+    }
+    Optional<String> refusal = members.refusalOf(member);
+    if (refusal.isPresent()) {
+      finish(null, refused(member, refusal.get()), new Metadata());
       return;
     }
     if (attempts == 0 || mayRepeat(member, request)) {
@@ -107,11 +114,23 @@ final class EtcdCall<Q, A> extends ClientCall<Q, A> {
             });
   }
 
+  private static Status refused(EtcdMember member, String why) {
+    String text = "%s is refused: %s".formatted(member.address(), why);
+    return Status.UNAVAILABLE.withDescription(text).withCause(new IllegalStateException(text));
+  }
+
+  /** Every answer of etcd has a header. */
+  private static long clusterOf(Object answer) {
+    Message message = (Message) answer;
+    Object header = message.getField(message.getDescriptorForType().findFieldByName("header"));
+    return ((ResponseHeader) header).getClusterId();
+  }
+
   /**
    * Asking a slow member again only adds to its load. A renewal is the exception: a follower passes
    * it on to its leader, and keeps waiting for that one when another has been elected.
    */
-  private boolean mayRepeat(Member member, Q request) {
+  private boolean mayRepeat(EtcdMember member, Q request) {
     return attempts < MAX_ATTEMPTS
         && isRepeatable(request)
         && (request instanceof LeaseKeepAliveRequest
@@ -127,7 +146,7 @@ final class EtcdCall<Q, A> extends ClientCall<Q, A> {
   @Override
   public void cancel(@Nullable String message, @Nullable Throwable cause) {
     Status status = Status.CANCELLED.withDescription(message).withCause(cause);
-    var unused = members.after(Duration.ZERO, () -> finish(null, status, new Metadata()));
+    members.execute(() -> finish(null, status, new Metadata()));
   }
 
   private void finish(@Nullable A answer, Status status, Metadata trailers) {
@@ -147,11 +166,11 @@ final class EtcdCall<Q, A> extends ClientCall<Q, A> {
   }
 
   private final class Attempt extends Listener<A> {
-    private final Member member;
+    private final EtcdMember member;
     private final ClientCall<Q, A> call;
     private @Nullable A answer;
 
-    private Attempt(Member member, Q request) {
+    private Attempt(EtcdMember member, Q request) {
       Metadata copy = new Metadata(); // a call adds to its headers
       copy.merge(headers);
       this.member = member;
@@ -166,15 +185,22 @@ final class EtcdCall<Q, A> extends ClientCall<Q, A> {
     @Override
     public void onClose(Status status, Metadata trailers) {
       open.remove(this);
-      if (status.isOk()) {
-        members.answered();
-      } else if (status.getCode() == Status.Code.UNAVAILABLE) {
+      Status judged = status.isOk() && answer != null ? judge(answer) : status;
+      if (judged.getCode() == Status.Code.UNAVAILABLE) {
         members.doubt();
         if (!open.isEmpty()) {
           return;
         }
       }
-      finish(answer, status, trailers);
+      finish(judged.isOk() ? answer : null, judged, trailers);
+    }
+
+    private Status judge(A received) {
+      boolean isConfirmed = !(received instanceof LeaseKeepAliveResponse);
+      return members
+          .onAnswer(member, clusterOf(received), isConfirmed)
+          .map(why -> refused(member, why))
+          .orElse(Status.OK);
     }
   }
 }

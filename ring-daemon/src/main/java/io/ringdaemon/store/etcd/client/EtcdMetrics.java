@@ -1,16 +1,18 @@
-package io.ringdaemon.store.etcd;
+package io.ringdaemon.store.etcd.client;
 
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.store.StoreException;
 import io.ringdaemon.store.Tls;
+import io.ringdaemon.store.etcd.EtcdConfig;
+import io.ringdaemon.store.etcd.EtcdSpace;
+import io.ringdaemon.store.etcd.SpaceWatch;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,23 +35,25 @@ final class EtcdMetrics implements SpaceWatch {
   private static final Duration INTERVAL = Duration.ofMinutes(1);
   private static final Duration SHORT_INTERVAL = Duration.ofSeconds(15);
   private static final int MAX_BYTES = 2 << 20;
-  private static final int DEFAULT_PORT = 2379;
 
   /** This many failures in a row are logged, so that a restart of etcd isn't. */
   private static final int MAX_FAILURES = 8;
 
   private final EtcdConfig config;
-  private final Supplier<String> endpoint;
+  private final Supplier<EtcdAddress> member;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(EtcdClient.threads("etcd-space"));
   private volatile Optional<EtcdSpace> fillingUp = Optional.empty();
   private int failures;
+  private long dueAt = System.nanoTime();
 
-  /** Starts. {@code endpoint}: of a member that answers. */
-  EtcdMetrics(EtcdConfig config, Supplier<String> endpoint) {
+  /** Starts. {@code member}: one that answers. */
+  EtcdMetrics(EtcdConfig config, Supplier<EtcdAddress> member) {
     this.config = config;
-    this.endpoint = endpoint;
-    thread.execute(this::check);
+    this.member = member;
+    Runnable task = TaskFailures.OFF_THE_LOOP.guarded("the check of etcd's space", this::check);
+    var unused =
+        thread.scheduleWithFixedDelay(task, 0, SHORT_INTERVAL.toSeconds(), TimeUnit.SECONDS);
   }
 
   @Override
@@ -63,8 +67,12 @@ final class EtcdMetrics implements SpaceWatch {
   }
 
   private void check() {
+    long began = System.nanoTime();
+    if (began - dueAt < 0) {
+      return;
+    }
     try {
-      fillingUp = Optional.of(read(config, endpoint.get())).filter(EtcdSpace::isFillingUp);
+      fillingUp = Optional.of(read(config, member.get())).filter(EtcdSpace::isFillingUp);
       failures = 0;
     } catch (IOException | IllegalArgumentException failure) {
       if (++failures == MAX_FAILURES) {
@@ -77,23 +85,18 @@ final class EtcdMetrics implements SpaceWatch {
       }
     }
     boolean soon = fillingUp.isPresent() || (failures > 0 && failures < MAX_FAILURES);
-    var unused =
-        thread.schedule(
-            this::check, (soon ? SHORT_INTERVAL : INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
+    dueAt = soon ? began : began + INTERVAL.toNanos();
   }
 
   /** Blocks. With HTTP/1.0 the answer has no chunks, and ends with the connection. */
-  static EtcdSpace read(EtcdConfig config, String endpoint) throws IOException {
-    URL address =
-        URI.create("http://" + endpoint).toURL(); // a URI finds no host with an underscore
-    int port = address.getPort() < 0 ? DEFAULT_PORT : address.getPort();
+  static EtcdSpace read(EtcdConfig config, EtcdAddress member) throws IOException {
     int timeout = (int) config.dialTimeout().toMillis();
     try (Socket plain = new Socket()) {
-      plain.connect(new InetSocketAddress(address.getHost(), port), timeout);
+      plain.connect(new InetSocketAddress(member.host(), member.port()), timeout);
       plain.setSoTimeout(timeout);
       Socket socket =
-          config.tls().isEmpty() ? plain : secured(plain, config.tls().get(), address.getHost());
-      String request = "GET /metrics HTTP/1.0\r\nHost: " + endpoint + "\r\n\r\n";
+          config.tls().isEmpty() ? plain : secured(plain, config.tls().get(), member.name());
+      String request = "GET /metrics HTTP/1.0\r\nHost: " + member.endpoint() + "\r\n\r\n";
       socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
       byte[] answer = socket.getInputStream().readNBytes(MAX_BYTES);
       return EtcdSpace.of(new String(answer, StandardCharsets.UTF_8).lines())

@@ -1,7 +1,9 @@
-package io.ringdaemon.store.etcd;
+package io.ringdaemon.store.etcd.client;
 
 import io.ringdaemon.store.LeaderLockContract;
 import io.ringdaemon.store.StoreLock;
+import io.ringdaemon.store.etcd.ClusterTrust;
+import io.ringdaemon.store.etcd.EtcdServer;
 import io.ringdaemon.time.World;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +18,8 @@ class EtcdLockTest extends LeaderLockContract {
 
   @Override
   protected EtcdBackend backend(World world) {
-    EtcdBackend backend = new EtcdBackend(EtcdKvStoreTest.config(server.port()));
+    EtcdBackend backend =
+        new EtcdBackend(EtcdKvStoreTest.config(server.port()), new ClusterTrust());
     open.add(backend);
     return backend;
   }

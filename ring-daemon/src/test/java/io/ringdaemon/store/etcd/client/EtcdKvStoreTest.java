@@ -1,8 +1,11 @@
-package io.ringdaemon.store.etcd;
+package io.ringdaemon.store.etcd.client;
 
 import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.RealServer;
 import io.ringdaemon.store.RealStoreContract;
+import io.ringdaemon.store.etcd.ClusterTrust;
+import io.ringdaemon.store.etcd.EtcdConfig;
+import io.ringdaemon.store.etcd.EtcdServer;
 import io.ringdaemon.time.World;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,6 +34,6 @@ class EtcdKvStoreTest extends RealStoreContract {
 
   @Override
   protected Backend backend(World world, int port) {
-    return new EtcdBackend(config(port));
+    return new EtcdBackend(config(port), new ClusterTrust());
   }
 }

@@ -1,0 +1,308 @@
+package io.ringdaemon.store.etcd.client;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
+import io.ringdaemon.daemon.local.TaskFailures;
+import io.ringdaemon.store.etcd.ClusterTrust;
+import io.ringdaemon.store.etcd.EtcdConfig;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends all of jetcd's calls to one member of etcd, and moves on when that member stops answering
+ * or belongs to another cluster. (By itself, jetcd uses the members in turn, and a member that
+ * hangs keeps its turn for 30 s.)
+ *
+ * <pre>
+ *   SETTLED ──a request is slow or refused, the connection broke, or 2 s of silence──▶ SEARCHING: probe the member
+ *      ▲                                                                                  │ it fails or is slow: probe all
+ *      └──────── the first that answers as the store is used; the same one if all fail ───┘
+ * </pre>
+ *
+ * <p>New requests wait during a search, so that no write is sent to a member that is in doubt. All
+ * members are also probed regularly, so that {@link ClusterTrust} knows the cluster of each.
+ *
+ * <p><b>Threading:</b> state is confined to a thread of its own; {@link #interceptCall}, {@link
+ * #address}, {@link #onMove} and {@link #close} from any thread. <b>Bounds:</b> one connection and
+ * one probe for each member. A search ends within the timeout of a request.
+ */
+final class EtcdMembers implements ClientInterceptor {
+  /** How long a request or a probe may take before the member is doubted. */
+  static final Duration PATIENCE = Duration.ofMillis(250);
+
+  private static final System.Logger LOG = System.getLogger("io.ringdaemon.store");
+
+  /** A watch can't tell a member that hangs from a key that doesn't change. */
+  private static final Duration MAX_SILENCE = Duration.ofSeconds(2);
+
+  private static final Duration SURVEY = Duration.ofSeconds(10);
+  private static final Duration TIME_TO_CLOSE = Duration.ofSeconds(1);
+
+  /** Whether each member has answered its last probe of this search, and the requests that wait. */
+  private static final class Search {
+    private final long began = System.nanoTime();
+    private final Map<EtcdMember, Boolean> answered = new HashMap<>();
+    private final List<Consumer<EtcdMember>> waiting = new ArrayList<>();
+  }
+
+  private final Duration requestTimeout;
+  private final ClusterTrust trust;
+  private final EtcdEndpoints endpoints;
+  private final Set<Runnable> moveListeners = ConcurrentHashMap.newKeySet();
+  private final ScheduledThreadPoolExecutor thread =
+      new ScheduledThreadPoolExecutor(
+          1, EtcdClient.threads("etcd-members"), new ThreadPoolExecutor.DiscardPolicy());
+
+  private volatile EtcdMember current;
+  private @Nullable Search search;
+  private long answeredAt;
+
+  /** Whether a request was sent. Until then, no connection is opened. */
+  private boolean used;
+
+  EtcdMembers(EtcdConfig config, ClusterTrust trust) {
+    this.requestTimeout = config.requestTimeout();
+    this.trust = trust;
+    this.endpoints = new EtcdEndpoints(config, this::execute, this::onLookup);
+    this.current = endpoints.members().get(0);
+    thread.setRemoveOnCancelPolicy(true);
+  }
+
+  @Override
+  public <Q, A> ClientCall<Q, A> interceptCall(
+      MethodDescriptor<Q, A> method, CallOptions options, Channel unused) {
+    return EtcdCall.isRequest(method)
+        ? newRequest(method, options, requestTimeout)
+        : current.newStream(method, options);
+  }
+
+  <Q, A> ClientCall<Q, A> newRequest(
+      MethodDescriptor<Q, A> method, CallOptions options, Duration timeout) {
+    return new EtcdCall<>(this, method, withDeadline(options, timeout));
+  }
+
+  /** Reads the certificates again, and replaces all connections. Any thread; blocks. */
+  void reconnect() {
+    endpoints.reconnect();
+    execute(() -> moveListeners.forEach(Runnable::run));
+  }
+
+  /** Answers arrive on this class's thread. */
+  private CallOptions withDeadline(CallOptions options, Duration timeout) {
+    return options
+        .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)
+        .withExecutor(this::execute);
+  }
+
+  /** Of the member in use. */
+  EtcdAddress address() {
+    return current.address();
+  }
+
+  /** Calls {@code listener} whenever another connection is chosen, until the result is run. */
+  Runnable onMove(Runnable listener) {
+    moveListeners.add(listener);
+    return () -> moveListeners.remove(listener);
+  }
+
+  /** Runs a task on this class's thread. Any thread. */
+  void execute(Runnable task) {
+    var unused = after(Duration.ZERO, task);
+  }
+
+  /** Runs a task on this class's thread after a delay. Any thread. */
+  Future<?> after(Duration delay, Runnable task) {
+    Runnable guarded = TaskFailures.OFF_THE_LOOP.guarded("the client for etcd", task);
+    return thread.schedule(guarded, delay.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Passes the member to use to {@code request}: now, or when the search has ended. */
+  void choose(Consumer<EtcdMember> request) {
+    if (!used) {
+      used = true;
+      answeredAt = System.nanoTime();
+      survey();
+      checkSilence();
+    }
+    if (!current.isConnected() || refusalOf(current).isPresent()) {
+      doubt();
+    }
+    if (search == null) {
+      request.accept(current);
+    } else {
+      search.waiting.add(request);
+    }
+  }
+
+  /** Why no request may be sent to a member; empty if one may. */
+  Optional<String> refusalOf(EtcdMember member) {
+    return trust.refusalOf(member.address().toString());
+  }
+
+  /** Returns why the answer is refused; empty if it is believed. See {@link ClusterTrust}. */
+  Optional<String> onAnswer(EtcdMember member, long cluster, boolean isConfirmed) {
+    if (endpoints.members().contains(member)) {
+      trust.onAnswer(member.address().toString(), cluster, isConfirmed);
+    }
+    chooseFirstCluster(false);
+    Optional<String> refusal = trust.refusal(cluster);
+    if (refusal.isEmpty() && isConfirmed && member == current) {
+      answeredAt = System.nanoTime();
+    }
+    return refusal;
+  }
+
+  private void chooseFirstCluster(boolean allTried) {
+    // A name that isn't resolved yet may stand for any number of members.
+    boolean isCounted = endpoints.members().stream().noneMatch(endpoints::awaitsLookup);
+    trust.chooseFirst(isCounted ? endpoints.members().size() : Integer.MAX_VALUE, allTried);
+  }
+
+  private boolean hasChoice() {
+    return endpoints.members().size() > 1;
+  }
+
+  private void survey() {
+    var unused = after(SURVEY, this::survey);
+    endpoints.members().forEach(endpoints::lookUp);
+    if (hasChoice()) {
+      endpoints.members().forEach(this::probe);
+    }
+  }
+
+  private void checkSilence() {
+    long left = answeredAt + MAX_SILENCE.toNanos() - System.nanoTime();
+    var unused = after(left > 0 ? Duration.ofNanos(left) : MAX_SILENCE, this::checkSilence);
+    if (left <= 0 && hasChoice()) {
+      doubt();
+    }
+  }
+
+  /** Checks that the member in use answers, and looks for another one if it doesn't. */
+  void doubt() {
+    if (!current.isConnected()) {
+      endpoints.lookUp(current);
+    }
+    if (search == null
+        && (hasChoice() || endpoints.awaitsLookup(current) || refusalOf(current).isPresent())) {
+      Search started = new Search();
+      search = started;
+      probe(current);
+      var unused = after(PATIENCE, () -> probeAllDuring(started));
+    }
+  }
+
+  /** Repeats, because members fail their probes while they elect a leader. */
+  private void probeAllDuring(Search started) {
+    if (search == started) {
+      var unused = after(PATIENCE, () -> probeAllDuring(started));
+      endpoints.members().forEach(this::probe);
+      conclude();
+    }
+  }
+
+  private void probe(EtcdMember member) {
+    if (!endpoints.awaitsLookup(member)) {
+      member.probe(withDeadline(CallOptions.DEFAULT, requestTimeout), it -> onProbed(member, it));
+    }
+  }
+
+  private void onProbed(EtcdMember member, OptionalLong cluster) {
+    if (cluster.isEmpty()) {
+      trust.onSilence(member.address().toString());
+    }
+    if (cluster.isEmpty() || onAnswer(member, cluster.getAsLong(), true).isPresent()) {
+      endpoints.lookUp(member);
+    }
+    if (search != null) {
+      search.answered.put(member, cluster.isPresent());
+      conclude();
+    }
+    if (member == current) {
+      probeTheRest();
+    }
+  }
+
+  private void probeTheRest() {
+    Search open = search;
+    if (open != null) {
+      endpoints.members().stream()
+          .filter(other -> !open.answered.containsKey(other))
+          .forEach(this::probe);
+    }
+  }
+
+  /** A member stays in use although its name no longer lists it, until it fails. */
+  private void onLookup(List<EtcdMember> unlisted) {
+    if (unlisted.contains(current) && !current.isConnected()) {
+      use(
+          endpoints.members().stream()
+              .filter(it -> !unlisted.contains(it))
+              .findFirst()
+              .orElseThrow());
+    }
+    for (EtcdMember member : unlisted) {
+      if (member != current) {
+        endpoints.remove(member);
+        trust.onSilence(member.address().toString());
+      }
+    }
+    probeTheRest();
+  }
+
+  /** Ends the search if a member answers as the store, or if none will. */
+  private void conclude() {
+    Search open = search;
+    if (open == null) {
+      return;
+    }
+    boolean allTried = open.answered.keySet().containsAll(endpoints.members());
+    chooseFirstCluster(allTried);
+    long age = System.nanoTime() - open.began;
+    boolean mayMove = open.answered.containsKey(current) || age >= PATIENCE.toNanos();
+    Optional<EtcdMember> found =
+        Stream.concat(Stream.of(current), endpoints.members().stream().filter(any -> mayMove))
+            .filter(it -> open.answered.getOrDefault(it, false) && refusalOf(it).isEmpty())
+            .findFirst();
+    if (found.isPresent() || allTried || age > requestTimeout.toNanos()) {
+      search = null;
+      answeredAt = found.isPresent() ? System.nanoTime() : answeredAt;
+      found.ifPresent(this::use); // otherwise the requests fail at the same member, with the cause
+      open.waiting.forEach(request -> request.accept(current));
+    }
+  }
+
+  private void use(EtcdMember member) {
+    if (member != current) {
+      if (!current.address().isName()) {
+        LOG.log(Level.INFO, "etcd member from={0} to={1}", current.address(), member.address());
+      }
+      current = member;
+      moveListeners.forEach(Runnable::run);
+    }
+  }
+
+  /** Fails all calls. The thread ends once it has reported that. */
+  void close() {
+    endpoints.close();
+    var unused = after(TIME_TO_CLOSE, thread::shutdownNow);
+  }
+}
