@@ -69,6 +69,7 @@ class Host:
         self.commands: dict[str, list[str]] = {}
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self._link: subprocess.Popen[bytes] | None = None
+        self._tracer: subprocess.Popen[bytes] | None = None
         shell(f"mount -t tmpfs -o size={disk} disk {self.data}; unshare --net={self.network} true")
         shell(f"ip link add {self.name} up master switch type veth peer name eth0 netns {self.network}")
         self.run("sh", "-ec", f"ip link set lo up; ip link set eth0 up; ip address add {self.ip}/24 dev eth0")
@@ -164,7 +165,21 @@ class Host:
             while True:
                 ballast.write(bytes(1 << 20))
 
+    def hang_disk(self, program: str, thread: str = "") -> None:
+        """Until repair(), no sync of the program returns. Tracing slows it down, so name the thread that syncs if there is only one."""
+        pid = self.processes[program].pid
+        threads = [it.parent.name for it in Path(f"/proc/{pid}/task").glob("*/comm") if thread and it.read_text().strip() == thread]
+        traced = ["-p", threads[0]] if thread else ["-f", "-p", str(pid)]
+        calls = "fsync,fdatasync"
+        self._tracer = subprocess.Popen(["strace", "-qq", "-o", "/dev/null", *traced, "-e", f"trace={calls}", "-e", f"inject={calls}:delay_enter=1000s"])
+        status = Path(f"/proc/{pid}/task/{traced[-1]}/status")
+        until("strace has attached", lambda: "TracerPid:\t0" not in status.read_text())
+
     def repair(self) -> None:
+        if self._tracer:
+            self._tracer.kill()
+            self._tracer.wait(60)
+            self._tracer = None
         self.run("nft", "flush ruleset")
         if self._link:
             shell(f"ip link set {self.name} master switch")

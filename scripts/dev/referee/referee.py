@@ -42,14 +42,15 @@ def main() -> None:
     parser.add_argument("--store", choices=["etcd", "consul"], help="three members of it, instead of voters")
     parser.add_argument("--current-etcd", action="store_true", help="that of scripts/dev/partners, instead of the installed one")
     parser.add_argument("--tls", action="store_true", help="etcd and its clients have certificates")
+    parser.add_argument("--one-endpoint", action="store_true", help="each daemon knows only one member of etcd")
     options = parser.parse_args()
     if options.two_hosts and options.five_hosts:
         parser.error("choose one of --two-hosts and --five-hosts")
     hosts = 2 if options.two_hosts else 5 if options.five_hosts else 3
     if hosts != 3 and options.store:
         parser.error("a store gets three hosts, so leave out --two-hosts and --five-hosts")
-    if (options.current_etcd or options.tls) and options.store != "etcd":
-        parser.error("--current-etcd and --tls need --store etcd")
+    if (options.current_etcd or options.tls or options.one_endpoint) and options.store != "etcd":
+        parser.error("--current-etcd, --tls and --one-endpoint need --store etcd")
     if hosts != 3 and (options.locks or options.fallbacks):
         parser.error("the rules for --locks and --fallbacks need voters, so leave out --two-hosts and --five-hosts")
 
@@ -60,7 +61,10 @@ def main() -> None:
     stale_reads = bool(options.store) and may_draw({"move-jobs", "older-daemon"})
     store = {"etcd": Etcd(options.current_etcd, options.tls), "consul": Consul()}.get(options.store)
     has_voters = hosts == 3 and not store
-    setup = Setup(hosts, options.patience, has_voters, store, options.fallbacks, options.locks, own_clocks, options.defaults, options.weights, stale_reads)
+    setup = Setup(
+        hosts, options.patience, has_voters, store, options.fallbacks, options.locks, own_clocks, options.defaults, options.weights, stale_reads,
+        options.one_endpoint,
+    )
     chance, cluster = random.Random(options.seed), Cluster(setup)
     events = StoreEvents(cluster, chance, store) if store else Events(cluster, chance)
     by_name = events.by_name | {FIRST_EVENT: cluster.freeze_work, "load": events.load}
@@ -70,7 +74,7 @@ def main() -> None:
         parser.error(f"no event {', '.join(unknown)}; there are: {' '.join(by_name)}")
     if options.weights:
         options.without += LOSING_SETTINGS
-    begin("go", "node", "javac", "su", "tc", *(["etcd", "etcdctl", "openssl"] if options.store == "etcd" else []), own_clocks=own_clocks)
+    begin("go", "node", "javac", "su", "tc", "strace", *(["etcd", "etcdctl", "openssl"] if options.store == "etcd" else []), own_clocks=own_clocks)
     say(f"seed {options.seed}")
     done = []
     history = History(cluster)

@@ -11,6 +11,7 @@ import threading
 import time
 from base64 import b64decode
 from collections.abc import Callable, Collection, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from datetime import datetime
 from pathlib import Path
@@ -27,8 +28,8 @@ MAX_WAIT = 180
 DAY = 86400
 BALLAST = "ballast"
 # The referee itself causes these for minutes, and they would excuse every rest: its ballast has no workers, a service that was lost
-# twice counts as failing, as does an election after three crashes, and frozen leaders step down.
-LASTING = re.compile(rf"{BALLAST}|^The table of \w+ is |^Jobs that are failing: scheduler\.$| keep crashing\.$|^Leaders stepped down")
+# twice counts as failing, as does an election after three crashes, and frozen leaders stall and step down.
+LASTING = re.compile(rf"{BALLAST}|^The table of \w+ is |^Jobs that are failing: scheduler\.$| keep crashing\.$|^Leaders stepped down|^Hosts that keep stalling")
 KEPT_FILE = re.compile(r"(.+)\.(damaged|replaced|undone)(?:\.\d+)?")
 WORKS = {
     "billing": Work(),  # an election
@@ -69,6 +70,7 @@ class Setup(NamedTuple):
     has_defaults: bool
     has_weights: bool
     has_stale_reads: bool  # a release will run that ignores locks.strong in a store
+    has_one_endpoint: bool  # each daemon knows only one member of etcd
 
     @property
     def can_split(self) -> bool:
@@ -177,9 +179,16 @@ class Cluster:
             host.set_fallbacks([it.ip for it in self.hosts])
         if self.setup.has_locks:
             host.serve_locks()
+        if self.setup.store and self.setup.has_one_endpoint:
+            host.use_endpoint(self.member_of(host))
         for ring in self.added_rings:
             host.add_ring(ring)
         host.run_daemon()
+
+    def member_of(self, host: RefereeHost) -> Host:
+        """The member of the store that a host uses if it has only one endpoint."""
+        members = self.setup.store.members if self.setup.store else []
+        return members[int(host.ip.split(".")[-1]) % len(members)]
 
     def run_programs(self, host: RefereeHost) -> None:
         for name, command in (PROGRAMS | lock_clients(self.setup.has_stale_reads) if self.setup.has_locks else PROGRAMS).items():
@@ -380,6 +389,26 @@ class Cluster:
             yield
         if changed := [name for name, epoch in epochs().items() if before.get(name, epoch) != epoch]:
             raise BrokenPromise("no host has failed, but these have a new epoch: " + ", ".join(changed))
+
+    @contextmanager
+    def with_one_leader(self) -> Iterator[None]:
+        """Meanwhile no daemon may answer /leader with 200 between two such answers of another, unless the hosts can split."""
+        stopped = threading.Event()
+
+        def watch() -> None:
+            while not self.setup.can_split and not stopped.wait(0.1):
+                leading = [it for it in self.hosts if it.leads()]
+                if len(leading) > 1 and leading[0].leads():
+                    self.rules.violations.append(f"{leading[0].name} and {leading[1].name} both answer /leader with 200")
+
+        with ThreadPoolExecutor(1) as thread:
+            watching = thread.submit(watch)
+            try:
+                yield
+            finally:
+                stopped.set()
+        watching.result()
+        self.pause(0)
 
     def repair(self) -> None:
         for host in [*(self.setup.store.members if self.setup.store else []), *self.hosts]:

@@ -6,10 +6,11 @@ import random
 import re
 import signal
 import subprocess
+import threading
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from load import LOCK_PATHS, PATHS, long_list, run_load
@@ -58,6 +59,26 @@ def release(commit: str = "") -> str:
     return subprocess.check_output([released, commit], text=True).strip()
 
 
+@contextmanager
+def stalling(hosts: list[RefereeHost]) -> Iterator[None]:
+    stopped = threading.Event()
+
+    def stall() -> None:
+        while not stopped.wait(0.8):
+            for sent, pause in ((signal.SIGSTOP, 1.2), (signal.SIGCONT, 0)):
+                for host in hosts:
+                    host.processes["daemon"].send_signal(sent)
+                time.sleep(pause)
+
+    with ThreadPoolExecutor(1) as thread:
+        stalls = thread.submit(stall)
+        try:
+            yield
+        finally:
+            stopped.set()
+    stalls.result()
+
+
 class Events:
     """Each event begins with a healthy cluster, and may leave faults behind for Cluster.recover."""
 
@@ -74,6 +95,8 @@ class Events:
             "cut": lambda: self._during(self._cut),
             "stall-leader": lambda: self.stall(lambda: [cluster.leading_host()]),
             "stall-all": lambda: self.stall(lambda: cluster.hosts),
+            "keep-stalling": self.keep_stalling,
+            "hang-disk": self.hang_disk,
             "lose-answers": self.lose_answers,
             "long-link": self.long_link,
             "thin-link": self.thin_link,
@@ -150,6 +173,32 @@ class Events:
                 for host in hosts:
                     host.processes["daemon"].send_signal(sent)
                 cluster.pause(pause)
+
+    def keep_stalling(self) -> None:
+        """The leading daemon stands still for 1.2 s in every 2 s, and every second time a follower does too. A steady one must take over."""
+        cluster, leader = self._cluster, self._cluster.leading_host()
+        victims = [leader, *self._chance.sample(self._others(leader), self._chance.randrange(2) if len(cluster.hosts) > 2 else 0)]
+        steady = [it for it in cluster.hosts if it not in victims]
+        say(f"  keeps stalling {', '.join(it.name for it in victims)}, while {leader.name} leads")
+        cluster.split()
+        began = time.monotonic()
+        with cluster.with_one_leader(), stalling(victims):
+            cluster.wait_out(lambda: "" if any(it.leads() for it in steady) else "no steady daemon leads")
+            say(f"  a steady daemon leads after {time.monotonic() - began:.0f} s")
+            warning = re.compile(rf"keep stalling: [^.]*\b{leader.name}\b")
+            cluster.wait_out(lambda: "" if warning.search(str(warnings_in(steady[0].get("/health")))) else f"no warning names {leader.name}")
+            cluster.await_work(elsewhere={"lead": leader})
+
+    def hang_disk(self) -> None:
+        """The daemon runs and answers, but nothing that it writes is confirmed."""
+        cluster, host = self._cluster, self._victim()
+        say(f"  lets the disk of {host.name} hang, while {cluster.leading_host().name} leads")
+        with cluster.with_one_leader():
+            host.hang_disk("daemon", thread="ring-disk")
+            cluster.edit(self._chance.choice(self._others(host)), draw_items(self._chance))
+            cluster.run(self._chance.choice(self._others(host)), "resign", "default")
+            cluster.pause(self._chance.uniform(5, 20))
+            cluster.await_work()
 
     def lose_answers(self) -> None:
         """A host's requests arrive and take effect, because it still gets acknowledgments. It gets no data until they have timed out."""

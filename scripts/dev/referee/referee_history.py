@@ -21,7 +21,7 @@ from referee_host import RefereeHost
 
 # These lose data on purpose, or run a release whose reads aren't strong.
 UNCHECKED = {"disaster", "wipe-two", "restore", "restore-without-one", "restore-in-blackout", "restore-without-copy"}
-UNCHECKED |= {"older-leader", "move-jobs", "older-daemon", "drop-pause"}
+UNCHECKED |= {"restore-new-id", "older-leader", "move-jobs", "older-daemon", "drop-pause"}
 READS = ["get", "get", "list", "list", "watch"]
 CONDITIONAL_WRITES = ["cas", "txn", "delete-cas", "release"]
 KEY_VERBS = [*READS, *CONDITIONAL_WRITES, "put", "put", "delete", "acquire", "acquire"]

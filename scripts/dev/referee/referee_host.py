@@ -127,6 +127,9 @@ class RefereeHost(Host):
         urls = json.dumps([f"http://{address}:7980" for address in addresses])
         self._options += ["--set=server.http_listen_address=0.0.0.0", f"--set=pools.fallback_urls={urls}"]
 
+    def use_endpoint(self, member: Host) -> None:
+        self._options.append(f"--set=rings.default.kvstore.etcd.endpoints=[{member.ip}:2379]")
+
     def serve_locks(self) -> None:
         self._options.append("--set=locks.enabled=true")
 
@@ -151,6 +154,9 @@ class RefereeHost(Host):
 
     def is_ready(self) -> bool:
         return self.request("GET", "/ready", prefix="")[0] == 200
+
+    def leads(self) -> bool:
+        return self.request("GET", "/leader", prefix="")[0] == 200
 
     def table_files(self) -> list[Path]:
         return [file for table in TABLES if (file := self.data / f"default.{table}").exists()]

@@ -26,6 +26,7 @@ POLICY = 'key_prefix "cluster-" { policy = "write" } key_prefix "ring-daemon/lea
 class Store(ABC):
     # What "status" must say while the store is full, as a regular expression.
     full_warning: str
+    program: str  # its name on each member
 
     def __init__(self) -> None:
         self.members: list[Host] = []
@@ -93,11 +94,13 @@ class Etcd(Store):
     """Debian's etcdctl serves for both releases, but a current etcd has moved "snapshot restore" to etcdutl."""
 
     full_warning = r"(?s)full.*compact.*defrag.*disarm"
+    program = "etcd"
 
     def __init__(self, is_current: bool, has_tls: bool) -> None:
         super().__init__()
         self._is_current = is_current
         self._has_tls = has_tls
+        self._restores = 0  # with a new cluster ID
         self._password = str(uuid.uuid4())
 
     def _run_members(self) -> None:
@@ -106,7 +109,7 @@ class Etcd(Store):
         for member in self.members:
             self._run(member)
 
-    def _run(self, member: Host, *options: str) -> None:
+    def _run(self, member: Host, *options: str, is_alone: bool = False) -> None:
         """It compacts every minute, so that watches meet compactions in a short run too."""
         url = self._url(member)
         serving = [f"--listen-client-urls={url}", f"--advertise-client-urls={url}", f"--listen-peer-urls=http://{member.ip}:2380"]
@@ -115,10 +118,10 @@ class Etcd(Store):
             serving += ["--client-cert-auth", *(f"--{option}={CERTIFICATES / file}" for option, file in files.items())]
         program = os.environ["REFEREE_ETCD"] if self._is_current else "etcd"
         limits = ["--auto-compaction-retention=1m", "--snapshot-count=1000"]
-        member.start("etcd", *PRIORITY, program, "--logger=zap", *self._identity(member), *serving, *limits, *options)
+        member.start("etcd", *PRIORITY, program, "--logger=zap", *self._identity(member, is_alone), *serving, *limits, *options)
 
-    def _identity(self, member: Host) -> list[str]:
-        cluster = ",".join(f"{it.name}=http://{it.ip}:2380" for it in self.members)
+    def _identity(self, member: Host, is_alone: bool = False) -> list[str]:
+        cluster = ",".join(f"{it.name}=http://{it.ip}:2380" for it in ([member] if is_alone else self.members))
         peer = f"--initial-advertise-peer-urls=http://{member.ip}:2380"
         return [f"--name={member.name}", f"--data-dir={member.data}/etcd", peer, f"--initial-cluster={cluster}"]
 
@@ -155,8 +158,11 @@ class Etcd(Store):
         views = zip(self.members, self._status("member_id"), self._status("leader"), strict=True)
         return next((member for member, own, leading in views if own == leading), None)
 
-    def list_keys(self) -> list[str]:
-        return self._etcdctl("get", "", "--from-key", "--keys-only").stdout.split()
+    def move_leader(self, member: Host) -> None:
+        self._etcdctl("move-leader", f"{self._status('member_id')[self.members.index(member)]:x}")
+
+    def list_keys(self, members: list[Host] | None = None) -> list[str]:
+        return self._etcdctl("get", "", "--from-key", "--keys-only", members=members).stdout.split()
 
     def edit(self, key: str, value: str | None) -> None:
         self._etcdctl(*(["del", key] if value is None else ["put", key, value]))
@@ -168,6 +174,7 @@ class Etcd(Store):
         """Only a current etcd can raise the revision."""
         program = os.environ["REFEREE_ETCDUTL"] if self._is_current else "etcdctl"
         options = ["--bump-revision=1000000000", "--mark-compacted"] if raises_revision and self._is_current else []
+        options.append(f"--initial-cluster-token=etcd-cluster{self._restores or ''}")
         for member in self.members:
             member.stop("etcd")
         for member in self.members:
@@ -176,6 +183,29 @@ class Etcd(Store):
         for member in self.members:
             member.boot()
         self._await_health()
+
+    def change_id(self) -> None:
+        """The next restore gives the cluster another ID."""
+        self._restores += 1
+
+    def start_alone(self, member: Host) -> None:
+        """The member loses its disk, and starts a cluster of its own."""
+        member.stop("etcd")
+        shutil.rmtree(member.data / "etcd")
+        self._run(member, is_alone=True)
+
+    def add_again(self, member: Host) -> None:
+        """As etcd's manual replaces a failed member."""
+        member.stop("etcd")
+        shutil.rmtree(member.data / "etcd")
+        others = [it for it in self.members if it is not member]
+        old = next(line.split(",")[0] for line in self._etcdctl("member", "list", members=others).stdout.splitlines() if f" {member.name}," in line)
+        for words in (["remove", old], ["add", member.name, f"--peer-urls=http://{member.ip}:2380"]):
+            until("etcd changes its members", partial(self._succeeds, others, "member", *words), pause=1)
+        self._run(member, "--initial-cluster-state=existing")
+
+    def _succeeds(self, members: list[Host], *words: str) -> bool:
+        return not self._etcdctl(*words, members=members, check=False).returncode
 
     def end_warning(self, action: str) -> bool:
         if command := re.search(r"etcdctl (del \S+)$", action):
@@ -220,6 +250,7 @@ class Consul(Store):
 
     # A server that can't write gives up the lead. If all do, no client is told why, so "status" can only name Consul.
     full_warning = r"in\s+Consul\s+at"
+    program = AGENT
 
     def __init__(self) -> None:
         super().__init__()

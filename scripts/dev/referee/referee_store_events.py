@@ -11,7 +11,7 @@ from network import PROGRAM, Host
 from referee_cluster import BALLAST, BrokenPromise, Cluster, say, warnings_in
 from referee_events import Events, draw_items, release
 from referee_host import RefereeHost
-from referee_store import Consul, Store
+from referee_store import Consul, Etcd, Store
 from waiting import until
 
 LAST_WITHOUT_JOB_ENTRIES = "a55a00f5"
@@ -25,6 +25,7 @@ class StoreEvents(Events):
             "lose-store": self.lose_store,
             "lose-peers": self.lose_peers,
             "lose-rights": self.lose_rights,
+            "hang-member": self.hang_member,
             "full-store": self.full_store,
             "edit-store": self.edit_store,
             "move-jobs": self.move_jobs,
@@ -36,7 +37,11 @@ class StoreEvents(Events):
             "restore-without-copy": self.restore_without_copy,
         }
         for verb, fault in {"kill": kill, "freeze": freeze, "cut": cut}.items():
-            own |= {f"{verb}-member": partial(self.lose_member, fault), f"{verb}-store": partial(self.lose_all_members, fault)}
+            own[f"{verb}-store"] = partial(self.lose_all_members, fault)
+            if not cluster.setup.has_one_endpoint:  # there, work rests if the leader's member fails
+                own[f"{verb}-member"] = partial(self.lose_member, fault)
+        if isinstance(store, Etcd):
+            own |= {"stranger": partial(self.stranger, store), "restore-new-id": partial(self.restore_new_id, store)}
         if isinstance(store, Consul):
             own["replace-token"] = partial(self.replace_token, store)
         self._early = {"fill", *own}
@@ -100,6 +105,42 @@ class StoreEvents(Events):
                 cluster.pause(self._chance.uniform(12, 26))
                 cluster.repair()
                 cluster.wait_out(self._store.fault)
+
+    def hang_member(self) -> None:
+        """The disk of the store's leader hangs, so it still answers and renews leases. With one endpoint, the ring's leader uses it."""
+        cluster, store = self._cluster, self._store
+        if isinstance(store, Etcd) and cluster.setup.has_one_endpoint:
+            store.move_leader(cluster.member_of(cluster.leading_host()))
+        member = store.leader() or store.members[0]
+        say(f"  lets the disk of {member.name} hang, while {cluster.leading_host().name} leads")
+        with cluster.with_one_leader():
+            member.hang_disk(store.program)
+            cluster.pause(self._chance.uniform(20, 40))
+            if isinstance(store, Etcd):  # a server of Consul keeps its lead, because its heartbeats need no disk
+                cluster.await_work()
+            cluster.repair()
+            cluster.await_work()
+
+    def stranger(self, etcd: Etcd) -> None:
+        """A member loses its disk, and returns as a cluster of its own. A daemon that knows it then misses the true members."""
+        cluster, host = self._cluster, self._victim()
+        member = cluster.member_of(host)
+        say(f"  starts {member.name} as a cluster of its own, and cuts {host.name} off from the others")
+        with cluster.with_one_leader():
+            etcd.start_alone(member)
+            separate(host, [it for it in etcd.members if it is not member])
+            named = f"{member.ip}:2379 has the cluster ID"
+            cluster.wait_out(lambda: "" if named in str(warnings_in(host.get("/health"))) else f"{host.name} doesn't name {member.name}")
+            cluster.pause(70)  # longer than the wait for a new ID
+            cluster.await_work(elsewhere={"lead": host})
+            if keys := etcd.list_keys([member]):
+                raise BrokenPromise(f"daemons have written to {member.name}: {keys}")
+            cluster.repair()
+            etcd.add_again(member)
+
+    def restore_new_id(self, etcd: Etcd) -> None:
+        etcd.change_id()
+        self.restore()
 
     def lose_all_members(self, fault: Callable[[Host], None], seconds: int = 0) -> None:
         for member in self._store.members:
