@@ -188,7 +188,7 @@ public final class Startup {
             : Optional.empty();
     var clusters =
         new EtcdClusters(
-            new CheckedLines(dataDir, dataDir.resolve("etcd-clusters")), loop::nanoTime);
+            new CheckedLines(dataDir, dataDir.resolve("etcd-clusters")), first.memberlist().clusterLabel(), loop::nanoTime);
     Stores stores =
         parts.add(
             new Stores(

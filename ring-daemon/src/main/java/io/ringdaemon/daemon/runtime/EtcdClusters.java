@@ -48,6 +48,7 @@ public final class EtcdClusters {
   private record Accepted(String clusterId) {}
 
   private final CheckedLines file;
+  private final String labelLine;
   private final LongSupplier nanoTime;
 
   /** By the name of the first ring in each store, so that a change of endpoints keeps the ID. */
@@ -58,13 +59,18 @@ public final class EtcdClusters {
   private boolean saveFailed;
   private volatile List<Finding> findings = List.of();
 
-  /** Reads the file, so not on the loop. */
-  public EtcdClusters(CheckedLines file, LongSupplier nanoTime) {
+  /**
+   * Reads the file, so not on the loop. A host that has got another {@code clusterLabel} has joined
+   * other daemons, and forgets its IDs.
+   */
+  public EtcdClusters(CheckedLines file, String clusterLabel, LongSupplier nanoTime) {
+    this.labelLine = "label " + clusterLabel;
     this.file = file;
     this.nanoTime = nanoTime;
-    for (String line : file.read()) {
+    List<String> lines = file.read();
+    for (String line : lines) {
       String[] words = line.split(" ", 4);
-      if (words[0].equals("cluster")) {
+      if (words[0].equals("cluster") && lines.contains(labelLine)) {
         loaded.put(words[3], new ClusterTrust.Ids(parse(words[1]), parse(words[2])));
       }
     }
@@ -196,7 +202,7 @@ public final class EtcdClusters {
     if (now.equals(saved) || now.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    List<String> lines = new ArrayList<>();
+    List<String> lines = new ArrayList<>(List.of(labelLine));
     now.forEach(
         (ring, ids) -> {
           String own = ClusterTrust.text(ids.own());

@@ -184,7 +184,7 @@ rings:
 
       # Connection to etcd, if the ring is stored there.
       etcd:
-        # Servers, for example [10.0.0.1:2379, 10.0.0.2:2379].
+        # Servers, for example [10.0.0.1:2379, 10.0.0.2:2379]. A name stands for all its addresses.
         endpoints: []
 
         # How long connecting may take, 100ms to 1m.

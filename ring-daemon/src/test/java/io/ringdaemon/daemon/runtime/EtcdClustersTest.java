@@ -38,7 +38,7 @@ public class EtcdClustersTest {
   public static Feature feature(LoneNode node, Path folder) {
     DataDir dir = DataDir.open(folder.resolve("etcd"), node.world.loop(), false);
     var clusters =
-        new EtcdClusters(new CheckedLines(dir, dir.resolve("ids")), node.world::nanoTime);
+        new EtcdClusters(new CheckedLines(dir, dir.resolve("ids")), "", node.world::nanoTime);
     clusters.trustFor("default").onAnswer("etcd:2379", NEW, true);
     var context =
         new NodeContext(null, null, "", node.world, dir, Optional.empty(), Metrics.noop(), null);
