@@ -306,6 +306,7 @@
     <subpackage name="health">
       <allow pkg="io.ringdaemon.web" exact-match="true"/>
       <allow pkg="io.ringdaemon.web.Finding"/>
+      <allow pkg="io.ringdaemon.web.health"/>
     </subpackage>
     <subpackage name="page">
       <allow pkg="io.ringdaemon.web"/>
@@ -438,14 +439,20 @@
       </file>
     </subpackage>
     <subpackage name="assembly">
-      <allow pkg="io.ringdaemon.daemon.(runtime|peers|config|disk|local|process)" regex="true"/>
+      <allow pkg="io.ringdaemon.daemon.(runtime|peers|hooks|config|disk|local|process)" regex="true"/>
       <allow pkg="io.netty.channel"/>
       <allow class="io.netty.handler.ssl.SslContext"/>
       <file name="Startup">
         <allow pkg="io.ringdaemon.(feature|lock|job|pool|hatracker)" regex="true"/>
       </file>
+      <file name="HttpFront">
+        <allow class="io.ringdaemon.lock.LockKeeper"/>
+      </file>
       <file name="Migration">
         <allow pkg="io.ringdaemon.pool"/>
+      </file>
+      <file name="(PairsFile|PausedWork)" regex="true">
+        <allow pkg="io.ringdaemon.(feature.workers|pool|job|hatracker)" regex="true"/>
       </file>
       <file name="PoolFeatures">
         <allow pkg="io.ringdaemon.(feature.pools|feature.elections|feature.workers|pool)" regex="true"/>
@@ -467,6 +474,7 @@
       <allow pkg="javax.net.ssl"/>
     </subpackage>
     <subpackage name="hooks">
+      <allow class="io.ringdaemon.daemon.local.TaskFailures"/>
       <allow pkg="io.ringdaemon.daemon.(config|process)" regex="true"/>
       <allow pkg="tools.jackson"/>
     </subpackage>

@@ -10,6 +10,7 @@ import sys
 import time
 
 from network import begin
+from referee_alarms import BY_EVENT
 from referee_cluster import BrokenPromise, Cluster, Setup, say
 from referee_events import (
     CLOCK_EVENTS,
@@ -72,6 +73,8 @@ def main() -> None:
         by_name[LONG_ABSENCE] = lambda: None  # it comes before the work starts
     if unknown := {*(options.events or []), *options.without} - by_name.keys():
         parser.error(f"no event {', '.join(unknown)}; there are: {' '.join(by_name)}")
+    if without_alarms := by_name.keys() - BY_EVENT.keys():
+        parser.error(f"referee_alarms.py lacks the events {' '.join(without_alarms)}")
     if options.weights:
         options.without += LOSING_SETTINGS
     begin("go", "node", "javac", "su", "tc", "strace", *(["etcd", "etcdctl", "openssl"] if options.store == "etcd" else []), own_clocks=own_clocks)
@@ -92,7 +95,7 @@ def main() -> None:
                 break
             say(name)
             done.append(name)
-            with history.checked(name):
+            with cluster.with_alarms_of(name), history.checked(name):
                 by_name[name]()
                 cluster.recover()
     except (BrokenPromise, subprocess.SubprocessError, TimeoutError) as broken:

@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from network import FOLDER, Host
+from referee_alarms import Circumstances, wrong_alarms
 from referee_errors import passing_refusal, unexpected_exceptions
 from referee_host import PROGRAMS, RefereeHost, build_programs, lock_clients
 from referee_rules import MERGE_TIME, STOP_TIME, Line, Rules, Work
@@ -96,6 +97,8 @@ class Cluster:
         self._was_restored = False
         self.had_older_leader = False  # which has dropped the settings of the pool
         self._losses = ""  # what the warnings have named
+        self._raised: set[str] = set()  # the codes of this event's warnings
+        self._fresh: set[str] = set()  # the same without the LASTING warnings
         self.rules = Rules()
         self._rules_lock = threading.Lock()
         self._watcher = threading.Thread(target=self._watch)
@@ -476,7 +479,7 @@ class Cluster:
 
     def _end_restore_warning(self, host: RefereeHost) -> None:
         """Without a restore the referee leaves such a warning alone, so that a false one fails the run."""
-        for warning in warnings_in(host.get("/health")):
+        for warning in self.warnings_of(host):
             if "restore" in warning["what"] and self.setup.store and self.setup.store.end_warning(warning.get("action") or ""):
                 say(f"  ends the warning of {host.name}: {warning['what']}")
                 self._losses += RESTORE
@@ -489,7 +492,7 @@ class Cluster:
         is_explained = {"damaged": host.data / table in self.damaged, "replaced": host in self._outvoted, "undone": may_be_undone}
         if not is_explained[kind]:
             raise BrokenPromise(f"{host.name} has set aside {file.name}, which no fault explains")
-        warnings = " ".join(text for text in map(json.dumps, warnings_in(host.get("/health"))) if file.name in text)
+        warnings = " ".join(text for text in map(json.dumps, self.warnings_of(host)) if file.name in text)
         if warnings:
             say(f"  takes away {file.name}, of which {host.name} warns")
             shutil.move(file, host.folder / file.name)
@@ -512,6 +515,33 @@ class Cluster:
             self.full_keys = 0
         if "pools.replaced" in self._losses:
             self.full_pools = {pool: count for pool, count in self.full_pools.items() if host.request("GET", f"/pools/{pool}/items/1")[0] != 404}
+
+    @contextmanager
+    def with_alarms_of(self, event: str) -> Iterator[None]:
+        """The daemons must report what the event has caused, and nothing else."""
+        with self._rules_lock:
+            self._raised, self._fresh = set(), set()
+        yield
+        with self._rules_lock:
+            say(f"  has raised: {' '.join(sorted(self._fresh)) or 'nothing'}")
+            given = Circumstances(bool(self.setup.store), self.setup.can_split, self.setup.patience > 1)
+            if wrong := wrong_alarms(event, self._raised, self._fresh, given):
+                raise BrokenPromise("\n".join([*wrong, "problems.log has the texts, and referee_alarms.py the rules"]))
+
+    def warnings_of(self, host: RefereeHost) -> list[Any]:
+        return self._note(warnings_in(host.get("/health")))
+
+    def _note(self, warnings: list[Any]) -> list[Any]:
+        """The problems of older releases have no code."""
+        coded = [it for it in warnings if "code" in it]
+        with self._rules_lock:
+            self._raised.update(it["code"] for it in coded)
+            self._fresh.update(it["code"] for it in coded if not self._is_lasting(it["what"]))
+        return warnings
+
+    @staticmethod
+    def _is_lasting(what: str) -> bool:
+        return bool(LASTING.search(what)) or "failing item" in what
 
     def problems(self) -> list[str]:
         return [f"{host.name}: {problem}" for host in self.hosts for problem in problems_in(host.get("/health"))]
@@ -606,6 +636,7 @@ class Cluster:
                     ]
                     print(*(f"{time.strftime('%T')} {it}\n" for it in problems if it not in logged), sep="", end="", file=log)
                     logged = problems
+                    self._note([it for status, body in answers.values() if status == 200 for it in warnings_in(body)])
                     # A full table keeps only the last two runs, so the history must be read all the time.
                     reports = [host.request("GET", "/jobs/report", timeout=1)[1] for host in self.hosts if answers.get(host.name, [0])[0]]
                     with self._rules_lock:

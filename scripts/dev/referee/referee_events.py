@@ -23,7 +23,6 @@ from referee_cluster import (
     Cluster,
     Items,
     say,
-    warnings_in,
 )
 from referee_host import CROWD, PROGRAMS, RefereeHost
 from referee_rules import Work
@@ -186,7 +185,7 @@ class Events:
             cluster.wait_out(lambda: "" if any(it.leads() for it in steady) else "no steady daemon leads")
             say(f"  a steady daemon leads after {time.monotonic() - began:.0f} s")
             warning = re.compile(rf"keep stalling: [^.]*\b{leader.name}\b")
-            cluster.wait_out(lambda: "" if warning.search(str(warnings_in(steady[0].get("/health")))) else f"no warning names {leader.name}")
+            cluster.wait_out(lambda: "" if warning.search(str(self._cluster.warnings_of(steady[0]))) else f"no warning names {leader.name}")
             cluster.await_work(elsewhere={"lead": leader})
 
     def hang_disk(self) -> None:
@@ -233,7 +232,7 @@ class Events:
             for host, peer in (it for pair in broken for it in (pair, pair[::-1])):
                 if not any(it["name"] == peer.name and it.get("reachedThrough") for it in host.get("/members").get("members", [])):
                     return f"{host.name} has no detour to {peer.name}"
-                if not any(re.search(rf"can't connect to .*\b{peer.name}\b.* go through", it["what"]) for it in warnings_in(host.get("/health"))):
+                if not any(re.search(rf"can't connect to .*\b{peer.name}\b.* go through", it["what"]) for it in self._cluster.warnings_of(host)):
                     return f"{host.name} doesn't warn of its path to {peer.name}"
             return ""
 
@@ -264,7 +263,8 @@ class Events:
         say(f"  moves {host.name} {round_trip} ms away")
         self._cluster.split()
         host.slow_link(round_trip)
-        self._cluster.wait_out(lambda: "" if re.search("ping_interval|to answer a ping", str(host.get("/health"))) else "no warning names the delay")
+        warning = re.compile("ping_interval|to answer a ping")
+        self._cluster.wait_out(lambda: "" if warning.search(str(self._cluster.warnings_of(host))) else "no warning names the delay")
         self._cluster.await_work()
 
     def thin_link(self) -> None:
@@ -504,7 +504,7 @@ class Events:
             return newcomer()
 
         def is_named() -> bool:
-            return any(re.search(rf"pool cameras on .*\b{host.name}\b.* keep crashing", it["what"]) for it in warnings_in(host.get("/health")))
+            return any(re.search(rf"pool cameras on .*\b{host.name}\b.* keep crashing", it["what"]) for it in self._cluster.warnings_of(host))
 
         say(f"  keeps killing python on {host.name}")
         if not any(restart(signal.SIGKILL) == "failed" for _ in range(8)):
@@ -628,7 +628,7 @@ class Events:
         older.set_launcher(release(LAST_WITHOUT_POOL_SETTINGS))
         older.restart_daemon()
         self._make_leader(older)
-        cluster.wait_out(lambda: "" if "the pause of the pool cameras" in str(newer.get("/health")) else "no warning names the pause")
+        cluster.wait_out(lambda: "" if "the pause of the pool cameras" in str(cluster.warnings_of(newer)) else "no warning names the pause")
         older.set_launcher(PROGRAM)
         older.restart_daemon()
         cluster.await_pause()

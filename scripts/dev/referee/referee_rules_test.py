@@ -1,7 +1,9 @@
 """The referee must see each kind of broken promise, and excuse only what the manual does."""
 
 import unittest
+from pathlib import Path
 
+from referee_alarms import BY_EVENT, Circumstances, wrong_alarms
 from referee_errors import (
     OLDER_RELEASE,
     THIS_BUILD,
@@ -173,6 +175,26 @@ class ErrorsTest(unittest.TestCase):
         uncaught = 'Exception in thread "a" java.lang.NullPointerException\n\tat A.b(A.java:1)\n'
         log = OLDER_RELEASE + bug + THIS_BUILD + bug + full + uncaught
         self.assertEqual(list(unexpected_exceptions(log)), [bug, uncaught])
+
+
+class AlarmsTest(unittest.TestCase):
+    IDLE = Circumstances(has_store=False, can_split=False, is_busy=False)
+
+    def test_a_missing_and_a_false_alarm_are_both_wrong(self) -> None:
+        self.assertEqual(wrong_alarms("drain", {"host_drained", "no_leader"}, {"no_leader"}, self.IDLE), [])
+        self.assertEqual(wrong_alarms("drain", set(), set(), self.IDLE), ["no daemon has reported host_drained"])
+        self.assertEqual(wrong_alarms("restart", set(), {"data_set_aside"}, self.IDLE), ["a daemon has reported data_set_aside without a reason"])
+
+    def test_a_busy_machine_excuses_only_what_a_failing_host_does(self) -> None:
+        busy = self.IDLE._replace(is_busy=True)
+        self.assertTrue(wrong_alarms("deploy", set(), {"no_leader"}, self.IDLE))
+        self.assertFalse(wrong_alarms("deploy", set(), {"no_leader"}, busy))
+        self.assertTrue(wrong_alarms("deploy", set(), {"disk_failing"}, busy))
+
+    def test_each_word_is_a_code(self) -> None:
+        runbooks = (Path(__file__).parents[3] / "docs/runbooks.md").read_text()
+        words = {word for it in BY_EVENT.values() for word in f"{it.must} {it.may}".replace("|", " ").split()}
+        self.assertEqual([it for it in words if f"\n### {it}\n" not in runbooks], [])
 
 
 if __name__ == "__main__":

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from functools import partial
 
 from network import PROGRAM, Host
-from referee_cluster import BALLAST, BrokenPromise, Cluster, say, warnings_in
+from referee_cluster import BALLAST, BrokenPromise, Cluster, say
 from referee_events import Events, draw_items, release
 from referee_host import RefereeHost
 from referee_store import Consul, Etcd, Store
@@ -87,7 +87,7 @@ class StoreEvents(Events):
         say(f"  takes {older.name} back without a fold")
         restart(older, release(LAST_WITHOUT_JOB_ENTRIES), has_options=False)
         warning = f"entries in the store: {older.name}."
-        cluster.wait_out(lambda: next((f"{it.name} doesn't warn" for it in self._others(older) if warning not in str(it.get("/health"))), ""))
+        cluster.wait_out(lambda: next((f"{it.name} doesn't warn" for it in self._others(older) if warning not in str(cluster.warnings_of(it))), ""))
         cluster.pause(25)
         cluster.await_work(elsewhere={"lead": older})
         restart(older, PROGRAM, has_options=True)
@@ -130,7 +130,7 @@ class StoreEvents(Events):
             etcd.start_alone(member)
             separate(host, [it for it in etcd.members if it is not member])
             named = f"{member.ip}:2379 has the cluster ID"
-            cluster.wait_out(lambda: "" if named in str(warnings_in(host.get("/health"))) else f"{host.name} doesn't name {member.name}")
+            cluster.wait_out(lambda: "" if named in str(self._cluster.warnings_of(host)) else f"{host.name} doesn't name {member.name}")
             cluster.pause(70)  # longer than the wait for a new ID
             cluster.await_work(elsewhere={"lead": host})
             if keys := etcd.list_keys([member]):
@@ -180,7 +180,7 @@ class StoreEvents(Events):
             cluster.repair()
 
         def silence() -> str:
-            warnings = [it for host in cluster.hosts for it in warnings_in(host.get("/health")) if "writes back " + name in it["what"]]
+            warnings = [it for host in cluster.hosts for it in self._cluster.warnings_of(host) if "writes back " + name in it["what"]]
             is_stored = {key, key.split("/pools/")[0] + "/repaired"} <= set(store.list_keys())
             return "" if warnings and is_stored and store.end_warning(warnings[0]["action"]) else f"{key} isn't written back and reported"
 
@@ -192,7 +192,7 @@ class StoreEvents(Events):
         say(f"  cuts {host.name} off from the store while {self._cluster.leading_host().name} leads")
         separate(host, self._store.members)
         others, warning = self._others(host), f"can't use the store of the ring default: {host.name}."
-        self._cluster.wait_out(lambda: next((f"{it.name} doesn't name it" for it in others if warning not in str(warnings_in(it.get("/health")))), ""))
+        self._cluster.wait_out(lambda: next((f"{it.name} doesn't name it" for it in others if warning not in str(self._cluster.warnings_of(it))), ""))
         self._cluster.await_work(elsewhere={"lead": host})
         self._restart_all(others, connected=self._cluster.hosts)
 

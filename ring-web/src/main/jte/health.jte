@@ -5,7 +5,7 @@
 <section class="verdict ${page.worst().level().style()}" data-live="verdict" aria-label="Health">
 <p class="what"><span class="sign" aria-hidden="true">${page.worst().level().sign()}</span> <span class="vh">${page.worst().level().word()}: </span>${page.worst().what()}</p>
 @if(!page.worst().effect().isEmpty() || !page.worst().action().isEmpty())
-<p>${page.worst().effect()} ${page.worst().action()}</p>
+<p>${page.worst().effect()} ${page.worst().action()} <a href="${page.worst().code().runbook()}"><code>${page.worst().code().word()}</code></a></p>
 @endif
 @if(!page.consequences().isEmpty())@template.problems(problems = page.consequences(), whole = true)@endif
 @if(page.wrong() > 1)<p>${page.wrong()} problems found. This is the most serious one.</p>@endif

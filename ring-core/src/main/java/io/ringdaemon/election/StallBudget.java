@@ -1,6 +1,5 @@
 package io.ringdaemon.election;
 
-import io.ringdaemon.internal.Alerts;
 import io.ringdaemon.time.internal.SilenceClock;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -98,9 +97,8 @@ final class StallBudget {
   /** What to tell the operator about the instances that are over their budget. */
   static String alert(List<String> ids) {
     String names = String.join(", ", ids.subList(0, Math.min(ids.size(), MAX_NAMES)));
-    return "%s: %s%s. They stood still for more than %d s within %d s, and lead only if no steadier host can. Look for swapping, a CPU limit or overload there. This ends after about %d s without stalls."
+    return "Hosts that keep stalling: %s%s. They stood still for more than %d s within %d s, and lead only if no steadier host can. Look for swapping, a CPU limit or overload there. This ends after about %d s without stalls."
         .formatted(
-            Alerts.STALLS,
             names,
             ids.size() > MAX_NAMES ? " and %d more".formatted(ids.size() - MAX_NAMES) : "",
             BUDGET.toSeconds(),

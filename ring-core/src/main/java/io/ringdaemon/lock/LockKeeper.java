@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +93,8 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private final Optional<StrongTable<LockTable>> strong;
   private final Optional<CommitPublisher> publisher;
   private final LockRules rules;
-  private final SilenceClock silenceClock;
+  private final SilenceClock ownClock; // for a ring without an election
+  private final LongUnaryOperator silenceClock;
   private final SessionTimers timers = new SessionTimers();
 
   private final PeriodicTask ticks;
@@ -212,11 +214,11 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
       LockContext context,
       Supplier<Ring> ring,
       Supplier<Optional<Leadership>> leadership,
-      Optional<SilenceClock> ofElection) {
+      Optional<LongUnaryOperator> ofElection) {
     BooleanSupplier isLapsed =
         () -> leadership.get().filter(it -> it.isLapsed(context.world.nanoTime())).isPresent();
-    this.silenceClock =
-        ofElection.orElseGet(() -> new SilenceClock(isLapsed, context.world.nanoTime() / MILLI));
+    this.ownClock = new SilenceClock(isLapsed, context.world.nanoTime() / MILLI);
+    this.silenceClock = ofElection.orElse(ownClock::at);
     this.strong = context.strong;
     this.world = context.world;
     this.store = context.store;
@@ -300,7 +302,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
    */
   private long sessionTime() {
     long now = world.nanoTime();
-    return shared.hasManyWriters() ? now : silenceClock.at(now / MILLI) * MILLI;
+    return shared.hasManyWriters() ? now : silenceClock.applyAsLong(now / MILLI) * MILLI;
   }
 
   /** Empty, because commands depend on single entries and not on the whole table. */
@@ -500,7 +502,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
 
   private void tick() {
     long now = world.nanoTime();
-    silenceClock.onTick(now / MILLI, now / MILLI + TICK.toMillis());
+    ownClock.onTick(now / MILLI, now / MILLI + TICK.toMillis());
     shared.tick();
     storeFullness =
         shared

@@ -7,6 +7,8 @@ import io.ringdaemon.command.Command;
 import io.ringdaemon.command.CommandCodec;
 import io.ringdaemon.command.CommandForwarder;
 import io.ringdaemon.command.Result;
+import io.ringdaemon.election.Alert;
+import io.ringdaemon.election.Alert.Kind;
 import io.ringdaemon.election.Election;
 import io.ringdaemon.election.EpochStore;
 import io.ringdaemon.election.LeaderLock;
@@ -638,7 +640,7 @@ public final class RingMember {
    * ring has an election. This is no stable API.
    */
   public LongUnaryOperator silenceClock() {
-    return election == null ? LongUnaryOperator.identity() : election.silenceClock()::at;
+    return election == null ? LongUnaryOperator.identity() : election.silenceClock();
   }
 
   /** The voters of this ring; empty if it has none. Any thread. */
@@ -663,38 +665,51 @@ public final class RingMember {
 
   /** Problems of this node in this ring, one sentence each. Any thread. */
   public List<String> alerts() {
-    List<String> alerts = new ArrayList<>();
+    return new ArrayList<>(problems().stream().map(Alert::text).toList());
+  }
+
+  /** The {@link #alerts} with their kinds. Any thread. */
+  public List<Alert> problems() {
+    List<Alert> found = new ArrayList<>();
     if (lifecycler != null) {
       if (!lifecycler.storageTrouble().isEmpty()) {
-        alerts.add("This instance: " + lifecycler.storageTrouble() + ".");
+        found.add(new Alert(Kind.NOT_SAVED, "This instance: " + lifecycler.storageTrouble() + "."));
       }
       lifecycler
           .pendingReason()
           .filter(reason -> reason.kind() == PendingReason.Kind.RIVAL)
-          .ifPresent(reason -> alerts.add("Not in the ring: " + reason.text() + "."));
+          .ifPresent(it -> found.add(new Alert(Kind.RIVAL, "Not in the ring: " + it.text() + ".")));
     }
     leadership()
         .flatMap(Leadership::obstacle)
         .filter(Obstacle::needsRepair)
-        .ifPresent(
-            reason ->
-                alerts.add(
-                    reason.text()
-                        + (election != null && election.leads()
-                            ? ": this node leads on, but can't lead again once it has stopped. "
-                            : ": this node is not eligible to lead. ")
-                        + remedy(reason)));
-    NavigableMap<Policy, List<String>> policies = Policy.used(watcher.ring());
-    if (config.election().isPresent() && policies.size() > 1) {
-      alerts.add(
-          "Leader election policies differ: %s. Until they agree, %s counts."
-              .formatted(users(policies, Policy::word), policies.firstKey().word()));
-    }
-    replicationDiffers(watcher.ring()).ifPresent(alerts::add);
-    keyHashDiffers(watcher.ring()).ifPresent(alerts::add);
-    majority.ifPresent(votes -> alerts.addAll(votes.alerts(watcher.ring())));
-    election().flatMap(Election::stallAlert).ifPresent(alerts::add);
-    return alerts;
+        .ifPresent(reason -> found.add(cannotLead(reason)));
+    Ring ring = watcher.ring();
+    Stream.of(policiesDiffer(ring), replicationDiffers(ring), keyHashDiffers(ring))
+        .flatMap(Optional::stream)
+        .forEach(text -> found.add(new Alert(Kind.SETTINGS_DIFFER, text)));
+    majority.ifPresent(votes -> found.addAll(votes.findAlerts(ring)));
+    election().flatMap(Election::stallAlert).ifPresent(it -> found.add(new Alert(Kind.STALLS, it)));
+    return found;
+  }
+
+  private Alert cannotLead(Obstacle reason) {
+    return new Alert(
+        reason.kind() == Obstacle.Kind.CLOCK_WRONG ? Kind.CLOCK_WRONG : Kind.CANNOT_LEAD,
+        reason.text()
+            + (election != null && election.leads()
+                ? ": this node leads on, but can't lead again once it has stopped. "
+                : ": this node is not eligible to lead. ")
+            + remedy(reason));
+  }
+
+  private Optional<String> policiesDiffer(Ring ring) {
+    NavigableMap<Policy, List<String>> policies = Policy.used(ring);
+    return config.election().isPresent() && policies.size() > 1
+        ? Optional.of(
+            "Leader election policies differ: %s. Until they agree, %s counts."
+                .formatted(users(policies, Policy::word), policies.firstKey().word()))
+        : Optional.empty();
   }
 
   /** With voters, no node can begin a cluster alone. */

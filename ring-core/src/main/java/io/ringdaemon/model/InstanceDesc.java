@@ -121,6 +121,9 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
   /** The same as {@link #HOOKS} about the hooks of jobs: "jobh". */
   public static final long JOB_HOOKS = 0x6a6f6268L;
 
+  /** Component id in {@code versions} that is 1 if the node has hooks in on_problem: "prob". */
+  public static final long PROBLEM_HOOKS = 0x70726f62L;
+
   public static final long EVENTS_WITH_HOOKS = 0xff;
 
   /**

@@ -1,6 +1,5 @@
 package io.ringdaemon.vote;
 
-import io.ringdaemon.internal.Alerts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -31,14 +30,12 @@ final class Timeouts {
       return Optional.empty();
     }
     return Optional.of(
-        Alerts.STEP_DOWNS
-            + " %d times in %d minutes, because hosts stalled or answered late. %s, see docs/voters.md."
-                .formatted(
-                    count,
-                    WINDOW.toMinutes(),
-                    patience < VoteTiming.MAX_PATIENCE
-                        ? "Raise leader_election.patience (%d here) on all nodes"
-                            .formatted(patience)
-                        : "Reduce their load, since leader_election.patience is at its limit"));
+        "Leaders stepped down %d times in %d minutes, because hosts stalled or answered late. %s, see docs/voters.md."
+            .formatted(
+                count,
+                WINDOW.toMinutes(),
+                patience < VoteTiming.MAX_PATIENCE
+                    ? "Raise leader_election.patience (%d here) on all nodes".formatted(patience)
+                    : "Reduce their load, since leader_election.patience is at its limit"));
   }
 }

@@ -8,6 +8,8 @@ import java.util.Set;
 /**
  * Something an operator should know: what is wrong, its effect, and what to do.
  *
+ * @param subject the pool, election or other thing that it is about; empty if that is the ring, the
+ *     feature or the node that reports it
  * @param tag short form for titles and menus, such as "1 down"; empty if it isn't a problem
  * @param forget ids of instances that can be forgotten, if that helps
  * @param command a command that helps; may be empty
@@ -15,7 +17,9 @@ import java.util.Set;
  *     of that. An empty name stands for a cause on no known node
  */
 public record Finding(
+    ProblemCode code,
     Level level,
+    String subject,
     String tag,
     String what,
     String effect,
@@ -55,17 +59,24 @@ public record Finding(
       return word;
     }
 
+    /** As in the API and in metrics. */
+    public String apiWord() {
+      return word.toLowerCase(java.util.Locale.ROOT);
+    }
+
     /** Class of the style sheet. */
     public String style() {
       return name().toLowerCase(java.util.Locale.ROOT);
     }
   }
 
-  public Finding(Level level, String tag, String what, String effect, String action) {
-    this(level, tag, what, effect, action, List.of(), "");
+  public Finding(
+      ProblemCode code, Level level, String tag, String what, String effect, String action) {
+    this(code, level, tag, what, effect, action, List.of(), "");
   }
 
   public Finding(
+      ProblemCode code,
       Level level,
       String tag,
       String what,
@@ -73,12 +84,17 @@ public record Finding(
       String action,
       List<String> forget,
       String command) {
-    this(level, tag, what, effect, action, forget, command, Set.of(), Details.NONE);
+    this(code, level, "", tag, what, effect, action, forget, command, Set.of(), Details.NONE);
   }
 
   /** Something that may be as intended. It changes neither health nor alerts. */
-  public static Finding notice(String what, String effect, String action) {
-    return new Finding(Level.NOTICE, "", what, effect, action);
+  public static Finding notice(ProblemCode code, String what, String effect, String action) {
+    return new Finding(code, Level.NOTICE, "", what, effect, action);
+  }
+
+  /** What a page says at its top about one thing. It isn't in the list of problems. */
+  public static Finding banner(Level level, String tag, String what, String effect, String action) {
+    return new Finding(ProblemCode.INFO, level, tag, what, effect, action);
   }
 
   /** Tells a limited account what it has of one kind, such as "pools". Empty without names. */
@@ -87,21 +103,44 @@ public record Finding(
     String more = names.size() > MAX_NAMES ? " and " + (names.size() - MAX_NAMES) + " more" : "";
     return names.isEmpty()
         ? Optional.empty()
-        : Optional.of(notice("This account's %s: %s%s.".formatted(kind, first, more), "", ""));
+        : Optional.of(
+            notice(
+                ProblemCode.INFO, "This account's %s: %s%s.".formatted(kind, first, more), "", ""));
   }
 
   /** False for a {@link #notice}. */
   public boolean needsAttention() {
-    return !tag.isEmpty() || level.compareTo(Level.WARNING) >= 0;
+    return !tag.isEmpty() || isWarning();
+  }
+
+  /** Whether it is a warning or worse, so that the node isn't healthy. */
+  public boolean isWarning() {
+    return level.compareTo(Level.WARNING) >= 0;
+  }
+
+  public Finding withSubject(String name) {
+    return new Finding(
+        code, level, name, tag, what, effect, action, forget, command, hosts, details);
   }
 
   public Finding about(Collection<String> nodes) {
     return new Finding(
-        level, tag, what, effect, action, forget, command, Set.copyOf(nodes), details);
+        code,
+        level,
+        subject,
+        tag,
+        what,
+        effect,
+        action,
+        forget,
+        command,
+        Set.copyOf(nodes),
+        details);
   }
 
   public Finding with(Details more) {
-    return new Finding(level, tag, what, effect, action, forget, command, hosts, more);
+    return new Finding(
+        code, level, subject, tag, what, effect, action, forget, command, hosts, more);
   }
 
   /** What to do, for a reader who can't follow a link. */

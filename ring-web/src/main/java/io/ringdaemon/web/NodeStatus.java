@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The state of this node.
  *
- * @param alerts problems that need attention, each with its effect and what to do
+ * @param problems of the node itself, apart from its rings and features
  * @param secondDaemon a command that starts a second daemon; empty if this one has seeds or has met
  *     another node
  * @param notReady why this node isn't ready, one line each; empty if it is ready
@@ -20,14 +20,9 @@ public record NodeStatus(
     String clusterLabel,
     Instant now,
     String secondDaemon,
-    List<String> alerts,
+    List<Finding> problems,
     List<String> notReady) {
   public String release() {
     return build.version();
-  }
-
-  /** Why this node isn't ready, without reasons that are also alerts. */
-  public List<String> notReadyBesideAlerts() {
-    return notReady.stream().filter(reason -> !alerts.contains(reason)).toList();
   }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param index increases with each change
  * @param store type of the store that holds it
  * @param events newest first, at most 50
- * @param alerts problems with the store, a sentence each
+ * @param problems with the store
  * @param keyHashDiffers says which owners have another hash of keys than this node
  */
 public record PartitionRingStatus(
@@ -29,7 +29,7 @@ public record PartitionRingStatus(
     long index,
     String store,
     List<RingStatus.Event> events,
-    List<String> alerts,
+    List<Finding> problems,
     Optional<String> keyHashDiffers) {
   public String name() {
     return ring.name();

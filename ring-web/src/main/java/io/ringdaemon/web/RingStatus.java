@@ -8,7 +8,6 @@ import io.ringdaemon.ring.Ring;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -31,8 +30,7 @@ import java.util.Optional;
  * @param gossipKey its key in the gossip store; empty if the ring isn't kept there
  * @param lastContact when this node last heard from the instances
  * @param events newest first, at most 50
- * @param alerts problems that need attention
- * @param votersByAlert the voter that an alert is about, if any
+ * @param problems those that can't be seen from the other fields
  * @param own what has failed for this node's instance
  */
 public record RingStatus(
@@ -52,61 +50,17 @@ public record RingStatus(
     Optional<String> gossipKey,
     LastContact lastContact,
     List<Event> events,
-    List<String> alerts,
-    Map<String, VoterStatus> votersByAlert,
+    List<Finding> problems,
     OwnFailures own) {
-
-  /** Without alerts about voters. */
-  public RingStatus(
-      Ring ring,
-      Instant now,
-      Optional<Leadership> leadership,
-      Optional<Leadership.Leader> leader,
-      Optional<Predecessor> predecessor,
-      List<VoterStatus> voters,
-      String selfId,
-      String nodeName,
-      Duration restartGrace,
-      Optional<String> phase,
-      long index,
-      Duration observePeriod,
-      String store,
-      Optional<String> gossipKey,
-      LastContact lastContact,
-      List<Event> events,
-      List<String> alerts,
-      OwnFailures own) {
-    this(
-        ring,
-        now,
-        leadership,
-        leader,
-        predecessor,
-        voters,
-        selfId,
-        nodeName,
-        restartGrace,
-        phase,
-        index,
-        observePeriod,
-        store,
-        gossipKey,
-        lastContact,
-        events,
-        alerts,
-        Map.of(),
-        own);
-  }
 
   /**
    * What has failed for this node's instance.
    *
-   * @param hooks those that failed when it last became or stopped being the leader, one line each
    * @param storage why its tokens and read-only flag aren't saved; empty if they are
-   * @param store whether it can't read or write the ring in etcd or Consul; an alert says why
+   * @param store whether it can't read or write the ring in etcd or Consul; a problem says why
    */
-  public record OwnFailures(List<String> hooks, String storage, boolean store) {
-    public static final OwnFailures NONE = new OwnFailures(List.of(), "", false);
+  public record OwnFailures(String storage, boolean store) {
+    public static final OwnFailures NONE = new OwnFailures("", false);
   }
 
   public String name() {
@@ -146,6 +100,31 @@ public record RingStatus(
                 one ->
                     one.tokens().size() <= 1
                         && one.versions().containsKey(InstanceDesc.LEADER_POLICY));
+  }
+
+  /** The problems without failed hooks, as released metrics count them. */
+  public List<Finding> alerts() {
+    return problems.stream().filter(it -> it.code() != ProblemCode.HOOK_FAILED).toList();
+  }
+
+  /**
+   * Whether it is one of the rings in which this node's cluster elects a leader. A witness has no
+   * instance. Other rings that this node only observes may be another cluster's.
+   */
+  public boolean needsLeader() {
+    return !ring.options().isOfApplications()
+        && leadership.isPresent()
+        && (phase.isPresent() || !voters.isEmpty());
+  }
+
+  /** A voter that hasn't answered since this node started is only known by its address. */
+  public static String hostOf(VoterStatus voter, Ring ring) {
+    return ring.instances().stream()
+        .filter(one -> voter.node().isEmpty() && one.health().down())
+        .filter(one -> one.address().equals(voter.address()))
+        .map(Instance::host)
+        .findFirst()
+        .orElse(voter.node());
   }
 
   /** Whether this node leads. */

@@ -85,8 +85,14 @@ final class ExampleFeature implements Feature {
         SUMMARY,
         "Made-up things.",
         List.of(
-            new Finding(Level.NOTICE, "", "second is new.", "", ""),
-            new Finding(Level.WARNING, "1 late", "first is late.", "Others wait.", "Move it.")),
+            new Finding(ProblemCode.INFO, Level.NOTICE, "", "second is new.", "", ""),
+            new Finding(
+                ProblemCode.JOB_OVERDUE,
+                Level.WARNING,
+                "1 late",
+                "first is late.",
+                "Others wait.",
+                "Move it.")),
         List.of(new Tile("Loads", "" + loads.incrementAndGet(), "of this page")),
         ofItem ? List.of(table, numbers()) : List.of(table),
         Optional.of(item).filter(it -> ofItem));

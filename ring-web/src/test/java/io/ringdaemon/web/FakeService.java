@@ -1,5 +1,7 @@
 package io.ringdaemon.web;
 
+import io.ringdaemon.web.health.Wording;
+import java.util.stream.Stream;
 import io.ringdaemon.change.Change;
 import io.ringdaemon.change.Effect;
 import io.ringdaemon.change.PartitionChange;
@@ -66,7 +68,8 @@ public final class FakeService implements Service {
   /** For rings that are put from now on. */
   public List<VoterStatus> voters = List.of();
 
-  public Map<String, VoterStatus> votersByAlert = Map.of();
+  /** For rings that are put from now on. */
+  public List<Finding> ringProblems = List.of();
 
   public boolean loading;
   public Optional<String> clusterTrouble = Optional.empty();
@@ -103,6 +106,11 @@ public final class FakeService implements Service {
                 time -> leads,
                 Optional.empty())),
         List.of());
+  }
+
+  private static Finding alert(String text) {
+    return new Finding(
+        ProblemCode.DISK_FAILING, Finding.Level.ALARM, "alert", Wording.stop(Wording.sentence(text)), "", "");
   }
 
   private static String self(Ring view) {
@@ -155,8 +163,7 @@ public final class FakeService implements Service {
             Optional.of("collectors/" + view.name()),
             lastContact,
             events,
-            List.of(alerts),
-            votersByAlert,
+            Stream.concat(ringProblems.stream(), Stream.of(alerts).map(FakeService::alert)).toList(),
             own);
     rings.put(view.name(), status);
     waiters.stream()
@@ -192,7 +199,7 @@ public final class FakeService implements Service {
         "ring-daemon",
         Views.NOW,
         secondDaemon,
-        alerts,
+        alerts.stream().map(FakeService::alert).toList(),
         notReady);
   }
 

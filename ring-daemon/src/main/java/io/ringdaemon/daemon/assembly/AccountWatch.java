@@ -9,6 +9,7 @@ import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.Accounts;
 import java.nio.charset.StandardCharsets;
@@ -126,6 +127,7 @@ final class AccountWatch {
     if (!open.isEmpty() && hosts.values().stream().anyMatch(Report::separatesTeams)) {
       found.add(
           new Finding(
+              ProblemCode.SETTINGS_DIFFER,
               Finding.Level.WARNING,
               "anonymous readers",
               "Other hosts keep teams apart, but anonymous readers are allowed on %s."
@@ -137,6 +139,7 @@ final class AccountWatch {
     if (!lacking.isEmpty() && lacking.size() < hosts.size()) {
       found.add(
           Finding.notice(
+              ProblemCode.SETTINGS_DIFFER,
               "Other hosts have limited accounts, but there are none on %s."
                   .formatted(Wording.names(lacking)),
               "The teams' tokens don't work there.",

@@ -4,18 +4,14 @@ import io.ringdaemon.change.Change;
 import io.ringdaemon.change.Effect;
 import io.ringdaemon.change.PartitionChange;
 import io.ringdaemon.command.Result;
-import io.ringdaemon.daemon.config.ConfigChange;
 import io.ringdaemon.daemon.config.ConfigText;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.config.HostPort;
-import io.ringdaemon.daemon.config.HttpFiles;
 import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.config.SharedOptions;
 import io.ringdaemon.daemon.config.Version;
-import io.ringdaemon.daemon.local.LogSetup;
 import io.ringdaemon.daemon.local.NettyLoop;
-import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.LoneGossip;
@@ -26,24 +22,16 @@ import io.ringdaemon.daemon.runtime.StoreCredentials;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.election.WorkLease;
 import io.ringdaemon.gossip.mesh.JoinResult;
-import io.ringdaemon.gossip.mesh.Peer;
-import io.ringdaemon.gossip.mesh.peers.PeerMesh;
-import io.ringdaemon.gossip.mesh.security.WatchedFiles;
-import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.node.Courier;
-import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingDesc;
 import io.ringdaemon.registration.Registrar;
-import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.time.internal.Lane;
 import io.ringdaemon.time.internal.Ticket;
 import io.ringdaemon.web.Build;
 import io.ringdaemon.web.Feature;
-import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.KeyStatus;
-import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
@@ -54,10 +42,8 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
@@ -93,24 +79,16 @@ public final class Daemon implements Service {
   private final ApplicationRings applications; // a ring of daemons hides one of the same name
   private final List<Feature> features;
   private final SharedSummaries summaries = new SharedSummaries(this::summaries);
-  private final HttpCredentials credentials;
-  private final StoreCredentials storeCredentials;
+  private final Reloads reloads;
+  private final NodeProblems problems;
   private final NettyLoop loop;
   private final Parts parts;
   private final Optional<ForgetCheck> forgetCheck;
-  private final Optional<RotationWatch> rotation;
   private final Optional<AccountWatch> accounts;
   private final CompletableFuture<Void> ringsLoaded;
   private final Optional<ClusterSearch> search;
 
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-  private volatile String refusedReload = "";
-  private volatile List<String> awaitRestart = List.of(); // options
-  private volatile Optional<Finding> unreadFile = Optional.empty();
-  private volatile Optional<Finding> publicFile = Optional.empty();
-  private volatile Supplier<CompletionStage<String>> reloader =
-      () -> refuseReload(List.of("the daemon is still starting"));
-  private volatile String hiddenRings = "";
   private volatile boolean startsAgain;
   private boolean leaving;
 
@@ -132,8 +110,8 @@ public final class Daemon implements Service {
     this.partitionRings = partitionRings;
     this.applications = applications;
     this.features = features;
-    this.credentials = credentials;
-    this.storeCredentials = storeCredentials;
+    this.reloads =
+        new Reloads(config, node, this::rings, applications, credentials, storeCredentials);
     this.loop = loop;
     this.parts = parts;
 
@@ -152,7 +130,7 @@ public final class Daemon implements Service {
             .map(it -> new ForgetCheck(node.world(), it.mesh(), it.store().courier(), this::view));
     node.gossip().ifPresent(it -> it.mesh().addressOutdated().thenAccept(this::startAgain));
     rings.values().forEach(ring -> ring.votersPromised().thenRunAsync(this::startWithVoters, loop));
-    this.rotation =
+    Optional<RotationWatch> rotation =
         node.gossip()
             .map(
                 it ->
@@ -162,6 +140,7 @@ public final class Daemon implements Service {
                         it.store().courier(),
                         it.mesh()::keys,
                         this::voters));
+    this.problems = new NodeProblems(node, credentials, rotation, reloads);
     this.accounts =
         node.gossip()
             .map(
@@ -220,119 +199,13 @@ public final class Daemon implements Service {
     }
   }
 
-  /**
-   * Takes up what can be changed while running, and logs what that was and what waits for a
-   * restart; a file of certificates or keys that can't be used changes nothing, see {@link
-   * #refuseReload}. Blocks: not on the loop.
-   *
-   * @return completes with why it was refused, or with an empty text once the rings have it
-   */
-  public synchronized CompletionStage<String> reload(DaemonConfig next) {
-    storeCredentials.check();
-    DaemonConfig running = config();
-    Set<String> voting =
-        rings.entrySet().stream()
-            .filter(ring -> ring.getValue().vote().isPresent())
-            .map(Map.Entry::getKey)
-            .collect(Collectors.toSet());
-    ConfigChange change = ConfigChange.between(running, next, voting);
-    DaemonConfig now = change.effective();
-    try {
-      WatchedFiles.Content<HttpFiles.Loaded> http = WatchedFiles.read(now.server().files());
-      node.gossip()
-          .ifPresent(it -> NodeContext.join(it.reload(running.memberlist(), now.memberlist())));
-      credentials.use(http);
-    } catch (RuntimeException refused) {
-      return refuseReload(List.of(String.valueOf(refused.getMessage())));
-    }
-    applications.restartGrace(now.restartGrace());
-    LogSetup.level(now.server().logLevel());
-    config.set(now);
-    refusedReload = "";
-    awaitRestart = change.left();
-    LOG.log(
-        Level.INFO,
-        "reloaded changed_options={0}",
-        change.taken().isEmpty() ? "none" : String.join(",", change.taken()));
-    if (!change.left().isEmpty()) {
-      LOG.log(Level.WARNING, "only a restart changes {0}", String.join(",", change.left()));
-    }
-    CompletableFuture<String> done = new CompletableFuture<>();
-    loop.execute( // unlike a stage, the loop logs an exception
-        () -> {
-          try {
-            reloadRings(now, !change.left().isEmpty());
-          } finally {
-            done.complete("");
-          }
-        });
-    return done;
-  }
-
-  private void reloadRings(DaemonConfig now, boolean needsRestart) {
-    rings.forEach(
-        (name, ring) -> {
-          Optional.ofNullable(now.rings().get(name)).ifPresent(ring::reload);
-          ring.restartGrace(now.restartGrace());
-          ring.needsRestart(needsRestart);
-        });
-  }
-
-  /**
-   * Logs why another configuration wasn't taken up, and shows the first reason until a reload
-   * succeeds: whoever asked for it sees no answer to a signal.
-   */
-  public CompletionStage<String> refuseReload(List<String> problems) {
-    refusedReload = problems.get(0);
-    problems.forEach(
-        problem -> LOG.log(Level.ERROR, "reload refused, nothing has changed: {0}", problem));
-    return CompletableFuture.completedFuture(problems.get(0));
-  }
-
-  /** Sets what reads the configuration again when a client asks for that. Any thread. */
-  public void reloadBy(Supplier<CompletionStage<String>> reloader) {
-    this.reloader = reloader;
-  }
-
-  /** Reads the configuration again. Blocks, and then completes as {@link #reload} does. */
-  CompletionStage<String> reloadOnRequest() {
-    return reloader.get();
-  }
-
-  /** Shows that the file has changes that weren't reloaded, or no longer. Any thread. */
-  public void reportUnreadFile(Optional<Finding> finding) {
-    unreadFile = finding;
-  }
-
-  /** Shows that every user can read a secret in the file, or no longer. Any thread. */
-  public void reportPublicFile(Optional<Finding> finding) {
-    publicFile = finding;
-  }
-
-  private Optional<Feature.Summary> configFindings() {
-    List<Finding> findings = new ArrayList<>();
-    List<String> options = awaitRestart;
-    if (!options.isEmpty()) {
-      findings.add(
-          new Finding(
-              Finding.Level.WARNING,
-              "restart",
-              "Changes of the configuration wait for a restart: "
-                  + String.join(", ", options)
-                  + ".",
-              "The daemon still runs with the earlier values.",
-              "Restart it: systemctl restart ring-daemon"));
-    }
-    unreadFile.ifPresent(findings::add);
-    publicFile.ifPresent(findings::add);
-    return findings.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new Feature.Summary("Configuration file", "/config", findings));
+  public Reloads reloads() {
+    return reloads;
   }
 
   /** Shows from now on why some rings are missing. Any thread. */
   void reportHiddenRings(String why) {
-    hiddenRings = why;
+    problems.reportHiddenRings(why);
   }
 
   /** Any thread. */
@@ -394,60 +267,24 @@ public final class Daemon implements Service {
                     .flatMap(view -> applications.status(view.name()).stream()))
             .toList(),
         partitionRings.values().stream().map(PartitionRuntime::status).toList(),
-        members(),
+        MemberViews.of(node, rings.values()),
         new Snapshot.Summaries(summaries));
   }
 
   private List<Feature.Summary> summaries() {
     return Stream.concat(
             features.stream().flatMap(feature -> feature.summary().stream()),
-            Stream.of(configFindings(), accounts.flatMap(AccountWatch::summary), failedTasks())
+            Stream.of(
+                    reloads.summary(),
+                    accounts.flatMap(AccountWatch::summary),
+                    NodeProblems.failedTasks(loop))
                 .flatMap(Optional::stream))
         .toList();
   }
 
-  private Optional<Feature.Summary> failedTasks() {
-    return loop.recentFailure()
-        .or(TaskFailures.OFF_THE_LOOP::recent)
-        .map(
-            failure ->
-                new Finding(
-                    Finding.Level.WARNING,
-                    "internal error",
-                    "Internal error: " + failure + ".",
-                    "The task is repeated. While it fails, a check or an update is missing.",
-                    "Report it with the log. This warning ends %d minutes after the last failure."
-                        .formatted(TaskFailures.SHOWN.toMinutes())))
-        .map(it -> new Feature.Summary("Internal errors", "/health", List.of(it)));
-  }
-
   private NodeStatus status() {
-    List<String> alerts = new ArrayList<>();
-    node.gossip().ifPresent(it -> alerts.addAll(it.problems()));
-    rotation.ifPresent(it -> alerts.addAll(it.alerts()));
-    alerts.addAll(credentials.alerts(node.world().now()));
-    if (!node.dataDir().trouble().isEmpty()) {
-      alerts.add(
-          node.dataDir().trouble()
-              + ". Tokens and epochs can't be saved, so this node doesn't become the leader. Fix"
-              + " data_dir and restart the daemon.");
-    }
-    if (!refusedReload.isEmpty()) {
-      alerts.add(
-          "The last reload was refused, and the old configuration is still in use: "
-              + refusedReload
-              + ". Correct it and reload again.");
-    }
-
-    if (!hiddenRings.isEmpty()) {
-      alerts.add(hiddenRings);
-    }
-    rings.keySet().stream()
-        .filter(name -> applications.view(name).isPresent())
-        .map(
-            "Applications on other hosts have registered in a ring \"%s\", but here that is the name of a ring of daemons, so this node shows only that one. Give the applications' ring another name: renaming a ring of daemons leaves its jobs, pools and locks behind."
-                ::formatted)
-        .forEach(alerts::add);
+    List<String> sharedNames =
+        rings.keySet().stream().filter(name -> applications.view(name).isPresent()).toList();
     return new NodeStatus(
         node.self().name(),
         Instant.ofEpochMilli(node.self().life()),
@@ -457,7 +294,7 @@ public final class Daemon implements Service {
         config().memberlist().clusterLabel(),
         node.world().now(),
         secondDaemon(),
-        alerts,
+        problems.find(sharedNames),
         notReady());
   }
 
@@ -520,58 +357,6 @@ public final class Daemon implements Service {
   public Optional<Ring> view(String name) {
     RingRuntime ring = rings.get(name);
     return ring == null ? applications.view(name) : Optional.of(ring.member().ring());
-  }
-
-  private List<MemberStatus> members() {
-    Map<NodeLife, Long> levels = new HashMap<>();
-    return node.gossip().map(Gossip::mesh).stream()
-        .flatMap(
-            mesh ->
-                Stream.concat(
-                    Stream.of(member(mesh, mesh.self(), true, node.world().now(), BUILD)),
-                    mesh.peers().stream()
-                        .map(
-                            peer ->
-                                member(
-                                    mesh, peer, false, peer.lastContact(), buildOf(peer, levels)))))
-        .toList();
-  }
-
-  /**
-   * An older daemon announces its protocol level only in its instances.
-   *
-   * @param levels those of all instances; filled when the first such daemon is found
-   */
-  private Build buildOf(Peer peer, Map<NodeLife, Long> levels) {
-    Build build = Build.parse(peer.release());
-    if (build.protocolLevel().isPresent() || build.version().isEmpty()) {
-      return build;
-    }
-    if (levels.isEmpty()) {
-      rings.values().stream()
-          .flatMap(ring -> ring.member().ring().instances().stream())
-          .map(Instance::desc)
-          .filter(InstanceDesc::ofRingDaemon)
-          .forEach(entry -> levels.put(entry.origin().node(), entry.protocol()));
-    }
-    return build.withProtocolLevel(Optional.ofNullable(levels.get(peer.id())));
-  }
-
-  private static MemberStatus member(
-      PeerMesh mesh, Peer peer, boolean self, Instant lastContact, Build build) {
-    return new MemberStatus(
-        peer.id().name(),
-        Instant.ofEpochMilli(peer.id().life()),
-        peer.address(),
-        peer.state().name().toLowerCase(Locale.ROOT),
-        peer.zone(),
-        peer.since(),
-        lastContact,
-        peer.httpAddress(),
-        build,
-        self,
-        mesh.roundTrip(peer),
-        mesh.relayTo(peer));
   }
 
   @Override

@@ -3,7 +3,10 @@ package io.ringdaemon.daemon.assembly;
 import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * What a daemon is made of, in the order in which it was started. Stops in reverse order, also when
@@ -18,6 +21,18 @@ final class Parts {
   synchronized <T> T add(T part, Consumer<T> stop) {
     stops.push(() -> stop.accept(part));
     return part;
+  }
+
+  /** Adds a part that stops in the background. It gets two seconds for that. */
+  <T> T addAsync(T part, Function<T, CompletionStage<Void>> stop) {
+    return add(
+        part,
+        it ->
+            stop.apply(it)
+                .toCompletableFuture()
+                .orTimeout(2, TimeUnit.SECONDS)
+                .handle((done, failure) -> "")
+                .join());
   }
 
   /** Stops everything. What can't be stopped is logged and doesn't keep the rest running. */

@@ -1,7 +1,6 @@
 package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.daemon.config.KvStoreConfig;
-import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.ChosenRing;
 import io.ringdaemon.daemon.runtime.Fullness;
@@ -19,7 +18,6 @@ import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.PoolCodec;
 import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolTable;
-import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.http.HttpProblem;
 import java.util.List;
@@ -139,8 +137,9 @@ final class PoolFeatures {
     }
     for (PoolKind kind : PoolKind.values()) {
       String name = ring.ring() + "." + kind.plural();
-      TableFile<PoolTable> file = PoolRing.openFile(node, name, false);
-      if (!file.head().isEmpty() && !file.atStart().orElseThrow().table().pools().isEmpty()) {
+      if (PoolRing.peek(node, name)
+          .filter(it -> !it.head().isEmpty() && !it.copy().table().pools().isEmpty())
+          .isPresent()) {
         throw new IllegalStateException(
             "the ring %s has %s in etcd or Consul, which store: multi can't move. Set its store back. To give them up instead, delete %s"
                 .formatted(ring.ring(), kind.plural(), node.dataDir().resolve(name)));
@@ -160,8 +159,8 @@ final class PoolFeatures {
             Stream.of(PoolKind.values())
                 .filter(kind -> file.endsWith("." + kind.plural()))
                 .findFirst()
-                .flatMap(any -> PoolRing.openFile(node, file, false).atStart())
-                .map(TableDisk.Copy::table),
+                .flatMap(any -> PoolRing.peek(node, file))
+                .map(it -> it.copy().table()),
         table -> table.pools().stream().map(Pool::name).toList(),
         table ->
             table.entries().stream()

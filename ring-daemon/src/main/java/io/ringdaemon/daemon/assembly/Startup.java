@@ -2,12 +2,9 @@ package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.daemon.config.ConfigCheck;
 import io.ringdaemon.daemon.config.DaemonConfig;
-import io.ringdaemon.daemon.config.HostName;
-import io.ringdaemon.daemon.config.HostPort;
-import io.ringdaemon.daemon.config.PartitionRingConfig;
-import io.ringdaemon.daemon.config.ServerConfig;
 import io.ringdaemon.daemon.disk.CheckedLines;
 import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.daemon.hooks.ProblemHooks;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.local.Watchdog;
 import io.ringdaemon.daemon.peers.StorePeerWarnings;
@@ -18,13 +15,10 @@ import io.ringdaemon.daemon.runtime.KeptFileWarnings;
 import io.ringdaemon.daemon.runtime.LoneGossip;
 import io.ringdaemon.daemon.runtime.LostTables;
 import io.ringdaemon.daemon.runtime.NodeContext;
-import io.ringdaemon.daemon.runtime.PartitionRuntime;
 import io.ringdaemon.daemon.runtime.RingRuntime;
-import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.daemon.runtime.StoreWarnings;
 import io.ringdaemon.daemon.runtime.Stores;
-import io.ringdaemon.daemon.runtime.Voters;
 import io.ringdaemon.feature.dns.Dns;
 import io.ringdaemon.feature.drain.Drain;
 import io.ringdaemon.feature.hosts.HostChanges;
@@ -35,51 +29,32 @@ import io.ringdaemon.feature.pairs.Pairs;
 import io.ringdaemon.feature.registrations.Registrations;
 import io.ringdaemon.feature.snapshots.Snapshots;
 import io.ringdaemon.feature.targets.Targets;
-import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.hatracker.ElectedReplicasCodec;
 import io.ringdaemon.kv.Codec;
-import io.ringdaemon.lock.LockKeeper;
-import io.ringdaemon.member.RingMember;
 import io.ringdaemon.model.ApplicationRingCodec;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingCodec;
 import io.ringdaemon.time.World;
-import io.ringdaemon.vote.VoteStore;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.api.PrometheusMetrics;
 import io.ringdaemon.web.api.WebRoutes;
-import io.ringdaemon.web.http.ConsulDialect;
-import io.ringdaemon.web.http.CsrfGuard;
 import io.ringdaemon.web.http.Gate;
 import io.ringdaemon.web.http.HttpHandler;
-import io.ringdaemon.web.http.HttpLimits;
-import io.ringdaemon.web.http.HttpServer;
-import io.ringdaemon.web.http.Request;
-import io.ringdaemon.web.http.Response;
-import io.ringdaemon.web.page.BarePage;
 import java.lang.System.Logger.Level;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -90,8 +65,6 @@ import java.util.stream.Stream;
 public final class Startup {
 
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
-
-  private static final int MAX_LOCK_CLIENTS = 16_384;
 
   /** Every kind of value in gossip. A node also passes on those of features that it doesn't run. */
   static final List<Codec<?>> GOSSIPED =
@@ -104,7 +77,20 @@ public final class Startup {
                   ElectedReplicasCodec.INSTANCE))
           .toList();
 
-  private Startup() {}
+  private final DaemonConfig first; // as of the start
+  private final AtomicReference<DaemonConfig> config; // a reload changes it
+  private final NodeLife self;
+  private final Parts parts = new Parts();
+  private final PrometheusMetrics metrics = new PrometheusMetrics();
+  private final NettyLoop loop = new NettyLoop(metrics);
+  private final List<Feature> features = new ArrayList<>();
+  private final CompletableFuture<Daemon> started = new CompletableFuture<>();
+
+  private Startup(DaemonConfig config) {
+    this.first = config;
+    this.self = new NodeLife(config.nodeName(), Clock.systemUTC().millis());
+    this.config = new AtomicReference<>(config);
+  }
 
   /**
    * Starts; returns when HTTP and gossip are bound and the rings begin to join. Throws what kept it
@@ -112,9 +98,9 @@ public final class Startup {
    * new cluster.
    */
   public static Daemon start(DaemonConfig config, boolean bootstrap) {
-    Parts parts = new Parts();
+    Startup startup = new Startup(config);
     try {
-      Daemon daemon = start(config, bootstrap, parts);
+      Daemon daemon = startup.startParts(bootstrap);
       LOG.log(
           Level.INFO,
           "started node={0} http={1} gossip={2} rings={3}",
@@ -124,144 +110,53 @@ public final class Startup {
           String.join(",", config.rings().keySet()));
       return daemon;
     } catch (RuntimeException failed) {
-      parts.stop();
+      startup.parts.stop();
       throw failed;
     }
   }
 
-  private static Daemon start(DaemonConfig first, boolean bootstrap, Parts parts) {
-    AtomicReference<DaemonConfig> config = new AtomicReference<>(first);
-    PrometheusMetrics metrics = new PrometheusMetrics();
-    NettyLoop loop = new NettyLoop(metrics);
-    World world =
-        new World(Clock.systemUTC(), loop, new SplittableRandom(new SecureRandom().nextLong()));
-    NodeLife self = new NodeLife(first.nodeName(), world.now().toEpochMilli());
-    DataDir dataDir =
-        parts.add(DataDir.open(Path.of(first.dataDir()), loop, first.tableLog()), DataDir::close);
-    HostChanges.refuseRetired(dataDir);
-    if (dataDir.trouble().isEmpty()) {
-      LOG.log(Level.INFO, "data_dir={0}", dataDir);
-    } else {
-      LOG.log(
-          Level.WARNING,
-          "{0}; this node can''t lead, and will have other tokens after a restart",
-          dataDir.trouble());
-    }
-
-    if (bootstrap) {
-      Gossip.bootstrap(dataDir, first.memberlist().clusterLabel());
-    }
-
-    ServerConfig server = first.server();
-    warnOfPlainText(server);
+  private Daemon startParts(boolean bootstrap) {
+    DataDir dataDir = openDataDir(bootstrap);
     ConfigCheck.warnings(first).forEach(warning -> LOG.log(Level.WARNING, warning));
     HttpCredentials credentials =
         parts.add(
-            new HttpCredentials(
-                server.files(), () -> Objects.requireNonNull(config.get()).secretFiles(), metrics),
+            new HttpCredentials(first.server().files(), () -> current().secretFiles(), metrics),
             HttpCredentials::stop);
     parts.add(loop, NettyLoop::stop);
     Watchdog watchdog = parts.add(new Watchdog(loop), Watchdog::stop);
     watchdog.start();
-
     CompletableFuture<HttpHandler> routes = new CompletableFuture<>();
-    HttpServer http =
-        parts.add(
-            new HttpServer(
-                handler(routes),
-                metrics,
-                limits(first),
-                credentials::tls,
-                server.httpBesideHttps()),
-            it -> awaitBriefly(it.stop()));
-    credentials.listen(http::closeStreams);
-    InetSocketAddress bound =
-        NodeContext.join(http.start(server.httpListenAddress(), server.httpListenPort()));
-    String httpAddress = new HostPort(server.httpListenAddress(), bound.getPort()).toString();
+    NodeContext node = node(dataDir, HttpFront.listen(first, routes, credentials, metrics, parts));
 
-    Optional<Gossip> gossip =
-        first.gossips()
-            ? Optional.of(
-                parts.add(
-                    Gossip.of(first, self.life(), httpAddress, world, dataDir, GOSSIPED, metrics),
-                    it -> awaitBriefly(it.store().stop())))
-            : Optional.empty();
     var clusters =
         new EtcdClusters(
-            new CheckedLines(dataDir, dataDir.resolve("etcd-clusters")), first.memberlist().clusterLabel(), loop::nanoTime);
-    Stores stores =
-        parts.add(
-            new Stores(
-                world,
-                gossip.map(Gossip::store),
-                first.memberlist().joinThroughStore(),
-                clusters::trustFor,
-                metrics),
-            Stores::stop);
-    Map<String, RingStore> places = new LinkedHashMap<>();
-    first
-        .rings()
-        .forEach(
-            (name, ring) ->
-                places.put(name, stores.open(name, ring.storeKey(name), ring.kvstore())));
-    Map<String, RingStore> partitionPlaces = new LinkedHashMap<>();
-    first
-        .partitionRings()
-        .forEach(
-            (name, ring) ->
-                partitionPlaces.put(name, stores.open(name, ring.storeKey(name), ring.kvstore())));
+            new CheckedLines(dataDir, dataDir.resolve("etcd-clusters")),
+            first.memberlist().clusterLabel(),
+            loop::nanoTime);
+    Stores stores = stores(node, clusters);
+    ConfiguredRings configured = new ConfiguredRings(first, stores);
+    dataDir.requireReadable(TableNames.inUse(first, configured.stores()));
+    node.gossip().ifPresent(it -> NodeContext.join(node.create(it.store()::start)));
 
-    dataDir.requireReadable(TableNames.inUse(first, places.values()));
-    NodeContext node =
-        new NodeContext(first, self, httpAddress, world, dataDir, gossip, metrics, answers());
-    gossip.ifPresent(it -> NodeContext.join(node.create(it.store()::start)));
-    List<Feature> features = new ArrayList<>();
-    Consumer<Feature> run =
-        feature -> features.add(parts.add(feature, it -> awaitBriefly(it.stop())));
     // Features that need no ring come first: if one can't start, no instance has registered yet.
-    run.accept(new KeptFileWarnings(node));
-    run.accept(Pairs.start(node, stores));
+    run(new KeptFileWarnings(node));
+    run(Pairs.start(node, stores, PairsFile.choose(node)));
     Optional<StoreSearch> search = StoreSearch.start(node, stores);
-    search.ifPresent(run);
-    run.accept(new StoreWarnings(node, places.values(), stores));
-    run.accept(node.create(() -> clusters.start(node)));
-    Dns.start(first.dns(), metrics).ifPresent(run);
+    search.ifPresent(this::run);
+    run(new StoreWarnings(node, configured.stores(), stores));
+    run(node.create(() -> clusters.start(node)));
+    Dns.start(first.dns(), metrics).ifPresent(this::run);
 
-    Map<String, VoteStore.Saved> votes = new HashMap<>();
-    places.keySet().forEach(name -> Voters.saved(node, name).ifPresent(it -> votes.put(name, it)));
-    Map<String, RingRuntime> rings = node.create(() -> rings(node, places, votes));
+    Map<String, RingRuntime> rings = configured.createRings(node);
     ApplicationRings applications = node.create(() -> new ApplicationRings(node));
-    run.accept(
-        Drain.start(
-            node,
-            rings,
-            applications,
-            features)); // first, so that a drained instance never gets keys
-    Map<String, PartitionRuntime> partitionRings =
-        node.create(() -> partitionRings(node, partitionPlaces, rings));
-    run.accept(new LoneGossip(node, rings.values()));
-    run.accept(
-        new StorePeerWarnings(rings.values().stream().flatMap(it -> it.peers().stream()).toList()));
-    Locks.start(node, rings).forEach(run);
-    RefusedJobs refusedJobs = new RefusedJobs(loop::nanoTime, server.httpListenAddress());
-    Jobs.start(node, rings, refusedJobs).forEach(run);
-    PoolFeatures.start(node, rings, applications).forEach(run);
-    run.accept(
-        new LostTables(
-            node,
-            rings.values().stream().flatMap(it -> TableNames.onlyOnDisks(node, it)).toList()));
-    run.accept(
-        new Snapshots(
-            node.clusterWorld(),
-            node.answers(),
-            rings.values().stream().map(RingRuntime::member).toList(),
-            features));
-    // Only now, because a leader that changed the voters any earlier would overlook their tables.
-    loop.execute(() -> rings.values().forEach(ring -> ring.member().start()));
-    run.accept(Targets.start(node, rings));
-    run.accept(Registrations.start(node, applications));
-    CompletableFuture<Daemon> started = new CompletableFuture<>();
-    run.accept(HostChanges.start(node, rings, () -> started.join().reloadOnRequest()));
+    // Before any ring starts, so that a drained instance never gets keys.
+    run(Drain.start(node, rings, applications, features));
+    var partitionRings = node.create(() -> configured.startPartitionRings(node, rings));
+    RefusedJobs refusedJobs = new RefusedJobs(loop::nanoTime, first.server().httpListenAddress());
+    startRings(node, rings, applications, refusedJobs);
+    var hooks =
+        new ProblemHooks(node.world(), metrics, () -> current().onProblem(), HttpFront.url(node));
+    run(hooks);
 
     Daemon daemon =
         node.create(
@@ -278,71 +173,96 @@ public final class Startup {
                     loop,
                     parts));
     started.complete(daemon);
+    loop.execute(() -> hooks.watch(daemon));
     parts.add(daemon, it -> loop.execute(it::stopRings));
     if (first.discoverRings()) {
       Discovery discovery = node.create(() -> new Discovery(node, stores, search, daemon));
       parts.add(discovery, it -> loop.execute(it::stop));
     }
-    routes.complete(
-        refusedJobs.watch(
-            WebRoutes.of(daemon, metrics, guard(first), new Gate(credentials::accounts, metrics))));
+    Gate gate = new Gate(credentials::accounts, metrics);
+    routes.complete(refusedJobs.watch(WebRoutes.of(daemon, metrics, HttpFront.guard(first), gate)));
     var unused = daemon.whenLoaded().thenRunAsync(watchdog::ready, node.answers());
     return daemon;
   }
 
-  /** On the loop. */
-  private static Map<String, RingRuntime> rings(
-      NodeContext node, Map<String, RingStore> places, Map<String, VoteStore.Saved> votes) {
-    Map<String, RingRuntime> rings = new LinkedHashMap<>();
-    places.forEach(
-        (name, place) ->
-            rings.put(
-                name,
-                new RingRuntime(
-                    node,
-                    place,
-                    Objects.requireNonNull(node.config().rings().get(name)),
-                    false,
-                    Optional.ofNullable(votes.get(name)))));
-    List<RingMember> members = rings.values().stream().map(RingRuntime::member).toList();
-    node.gossip()
-        .ifPresent(
-            it -> {
-              it.store().listenToPeers(Startup::log);
-              it.store().listenToLiveness(peer -> members.forEach(ring -> ring.refresh(peer)));
-              it.store()
-                  .listenToReturns(
-                      back ->
-                          members.forEach(
-                              ring -> ring.removedAgain(back.key(), back.id(), back.peer())));
-              ForgottenPeers forgotten =
-                  new ForgottenPeers(node.world().loop(), it.mesh(), members);
-              members.forEach(ring -> ring.listen(forgotten::forgetSoon));
-            });
-
-    return rings;
+  private DaemonConfig current() {
+    return Objects.requireNonNull(config.get());
   }
 
-  /** Each client that waits for a lock has a connection. */
-  private static HttpLimits limits(DaemonConfig config) {
-    return config.locks().enabled()
-        ? HttpLimits.DEFAULTS.withConnections(MAX_LOCK_CLIENTS)
-        : HttpLimits.DEFAULTS;
+  private void run(Feature feature) {
+    features.add(parts.addAsync(feature, Feature::stop));
   }
 
-  /** On the loop. */
-  private static Map<String, PartitionRuntime> partitionRings(
-      NodeContext node, Map<String, RingStore> places, Map<String, RingRuntime> rings) {
-    Map<String, PartitionRuntime> partitionRings = new LinkedHashMap<>();
-    places.forEach(
-        (name, place) -> {
-          PartitionRingConfig options =
-              Objects.requireNonNull(node.config().partitionRings().get(name));
-          RingMember instances = Objects.requireNonNull(rings.get(options.ring())).member();
-          partitionRings.put(name, new PartitionRuntime(node, place, options, instances));
-        });
-    partitionRings.values().forEach(ring -> ring.member().start());
-    return partitionRings;
+  private DataDir openDataDir(boolean bootstrap) {
+    DataDir dataDir =
+        parts.add(DataDir.open(Path.of(first.dataDir()), loop, first.tableLog()), DataDir::close);
+    HostChanges.refuseRetired(dataDir);
+    if (dataDir.trouble().isEmpty()) {
+      LOG.log(Level.INFO, "data_dir={0}", dataDir);
+    } else {
+      LOG.log(
+          Level.WARNING,
+          "{0}; this node can''t lead, and will have other tokens after a restart",
+          dataDir.trouble());
+    }
+    if (bootstrap) {
+      Gossip.bootstrap(dataDir, first.memberlist().clusterLabel());
+    }
+    return dataDir;
+  }
+
+  /** Its gossip isn't started yet. */
+  private NodeContext node(DataDir dataDir, String httpAddress) {
+    World world =
+        new World(Clock.systemUTC(), loop, new SplittableRandom(new SecureRandom().nextLong()));
+    Optional<Gossip> gossip =
+        first.gossips()
+            ? Optional.of(
+                parts.addAsync(
+                    Gossip.of(first, self.life(), httpAddress, world, dataDir, GOSSIPED, metrics),
+                    it -> it.store().stop()))
+            : Optional.empty();
+    return new NodeContext(first, self, httpAddress, world, dataDir, gossip, metrics, answers());
+  }
+
+  private Stores stores(NodeContext node, EtcdClusters clusters) {
+    return parts.add(
+        new Stores(
+            node.world(),
+            node.gossip().map(Gossip::store),
+            first.memberlist().joinThroughStore(),
+            clusters::trustFor,
+            metrics),
+        Stores::stop);
+  }
+
+  /** Also starts the features that are built on rings. */
+  private void startRings(
+      NodeContext node,
+      Map<String, RingRuntime> rings,
+      ApplicationRings applications,
+      RefusedJobs refusedJobs) {
+    run(new LoneGossip(node, rings.values()));
+    rings.values().forEach(ring -> PausedWork.watch(node, ring.store()).ifPresent(this::run));
+    run(new StorePeerWarnings(rings.values().stream().flatMap(it -> it.peers().stream()).toList()));
+    Locks.start(node, rings).forEach(this::run);
+    Jobs.start(node, rings, refusedJobs).forEach(this::run);
+    PoolFeatures.start(node, rings, applications).forEach(this::run);
+    run(
+        new LostTables(
+            node,
+            rings.values().stream().flatMap(it -> TableNames.onlyOnDisks(node, it)).toList()));
+    run(
+        new Snapshots(
+            node.clusterWorld(),
+            node.answers(),
+            rings.values().stream().map(RingRuntime::member).toList(),
+            features));
+    // Only now, because a leader that changed the voters any earlier would overlook their tables.
+    loop.execute(() -> rings.values().forEach(ring -> ring.member().start()));
+    run(Targets.start(node, rings));
+    run(Registrations.start(node, applications));
+    run(HostChanges.start(node, rings, () -> started.join().reloads().reloadOnRequest()));
   }
 
   private static ScheduledExecutorService answers() {
@@ -358,85 +278,5 @@ public final class Startup {
     thread.setKeepAliveTime(10, TimeUnit.SECONDS);
     thread.allowCoreThreadTimeOut(true);
     return thread;
-  }
-
-  /** Browsers load the page again by themselves. */
-  private static Response starting(Request early) {
-
-    String detail = "this daemon is starting";
-    return (early.accepts("text/html")
-            ? Response.html(503, BarePage.render("Starting", detail)).with("Refresh", "1")
-            : Response.problem(503, detail))
-        .with("Retry-After", "1");
-  }
-
-  /** Consul's clients expect to wait, and try again only after status 500, some without a pause. */
-  private static CompletionStage<Response> onceStarted(
-      CompletableFuture<HttpHandler> routes, Request early) {
-    return routes
-        .copy()
-        .completeOnTimeout(
-            late -> Response.text(500, LockKeeper.NO_LEADER).now(), 7, TimeUnit.SECONDS)
-        .thenCompose(handler -> handler.handle(early));
-  }
-
-  /** The routes, once they are there; until then only {@code /live} is answered. */
-  private static HttpHandler handler(CompletableFuture<HttpHandler> routes) {
-    HttpHandler starting =
-        early ->
-            (early.path().equals("/live") ? Response.text(200, "live\n") : starting(early)).now();
-    return new HttpHandler() {
-      @Override
-      public CompletionStage<Response> handle(Request request) {
-        return !routes.isDone() && ConsulDialect.appliesTo(request.path())
-            ? onceStarted(routes, request)
-            : routes.getNow(starting).handle(request);
-      }
-
-      @Override
-      public boolean isUrgent(Request request) {
-        return routes.getNow(starting).isUrgent(request);
-      }
-    };
-  }
-
-  private static void warnOfPlainText(ServerConfig server) {
-    boolean exposed = !HostPort.isLoopback(server.httpListenAddress());
-    if (exposed && server.credentials() && !server.tls()) {
-      LOG.log(
-          Level.WARNING,
-          "credentials cross the network in plain text: set server.tls_cert_path, or put TLS before"
-              + " HTTP");
-    }
-  }
-
-  /**
-   * Protects against DNS rebinding: always on loopback, elsewhere unless clients must authenticate.
-   */
-  private static CsrfGuard guard(DaemonConfig config) {
-    ServerConfig server = config.server();
-    Set<String> names = new LinkedHashSet<>(server.httpAllowedHosts());
-    names.add(server.httpListenAddress());
-    names.add(config.nodeName());
-    HostName.find().ifPresent(names::add);
-    names.add(config.memberlist().advertiseAddr());
-    config.rings().values().forEach(ring -> names.add(ring.instanceAddr()));
-    names.remove("");
-    return server.credentials() && !HostPort.isLoopback(server.httpListenAddress())
-        ? CsrfGuard.onlyHostsForLocalReaders(names)
-        : CsrfGuard.onlyHosts(names);
-  }
-
-  private static void log(Peer peer) {
-    LOG.log(
-        Level.INFO,
-        "peer name={0} address={1} state={2}",
-        peer.id().name(),
-        peer.address(),
-        peer.state().name().toLowerCase(Locale.ROOT));
-  }
-
-  private static void awaitBriefly(CompletionStage<Void> stop) {
-    stop.toCompletableFuture().orTimeout(2, TimeUnit.SECONDS).handle((done, failure) -> "").join();
   }
 }

@@ -12,6 +12,7 @@ import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.Router;
 import java.time.Duration;
@@ -212,6 +213,7 @@ final class StoreSearch implements Feature {
       if (found.isEmpty() && !read.isEmpty()) {
         findings.add(
             new Finding(
+                ProblemCode.RINGS_MISSING,
                 Level.WARNING,
                 "no rings",
                 "No ring was found below %s in %s.".formatted(Wording.names(read), store.name()),
@@ -223,6 +225,7 @@ final class StoreSearch implements Feature {
       if (listed.size() > MAX_KEYS) {
         findings.add(
             new Finding(
+                ProblemCode.RINGS_MISSING,
                 Level.WARNING,
                 "too many keys",
                 "Only %,d keys in %s are searched.".formatted(MAX_KEYS, store.name()),
@@ -242,6 +245,7 @@ final class StoreSearch implements Feature {
       boolean refused = why.reason() == StoreException.Reason.REFUSED;
       boolean mayBeIntended = refused && !found.isEmpty();
       return new Finding(
+          ProblemCode.RINGS_MISSING,
           mayBeIntended ? Level.NOTICE : Level.ALARM,
           mayBeIntended ? "" : "store problem",
           "Can't search %s in %s."

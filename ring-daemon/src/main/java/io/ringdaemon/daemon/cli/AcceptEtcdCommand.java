@@ -24,6 +24,7 @@ import tools.jackson.databind.JsonNode;
       "",
       "Examples:",
       "  ring-daemon accept-etcd cdf818194e3a8c32",
+      "  ring-daemon accept-etcd cdf818194e3a8c32 --url=https://10.0.0.6:7980",
       "",
       "Exit codes: 0 success, 1 no endpoint has that ID, 2 wrong usage, 3 can't reach the daemon"
     })

@@ -6,6 +6,7 @@ import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.PublicWebhooks;
 import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -48,11 +49,11 @@ final class ConfigFileWatch {
 
   /** {@code read}: the configuration as it was at the start or the last reload. */
   void check(Daemon daemon, DaemonConfig read) {
-    daemon.reportPublicFile(PublicWebhooks.notice(file, read));
+    daemon.reloads().reportPublicFile(PublicWebhooks.notice(file, read));
     long modified = file.toFile().lastModified();
     if (modified != compared) {
       compared = modified;
-      daemon.reportUnreadFile(edits(read));
+      daemon.reloads().reportUnreadFile(edits(read));
     }
   }
 
@@ -69,6 +70,7 @@ final class ConfigFileWatch {
   private Optional<Finding> notice(String effect) {
     return Optional.of(
         new Finding(
+            ProblemCode.CONFIG_NOT_APPLIED,
             Finding.Level.NOTICE,
             "",
             file + " was changed, but not reloaded.",

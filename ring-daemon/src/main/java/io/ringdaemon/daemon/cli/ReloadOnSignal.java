@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.assembly.Daemon;
+import io.ringdaemon.daemon.assembly.Reloads;
 import io.ringdaemon.daemon.config.ConfigCheck;
 import io.ringdaemon.daemon.config.ConfigException;
 import io.ringdaemon.daemon.config.DaemonConfig;
@@ -53,7 +54,7 @@ final class ReloadOnSignal {
 
   synchronized void started(Daemon running) {
     daemon = running;
-    running.reloadBy(this::reload);
+    running.reloads().reloadBy(this::reload);
     if (pending) {
       reload();
     }
@@ -65,20 +66,20 @@ final class ReloadOnSignal {
     pending = false;
   }
 
-  /** See {@link Daemon#reload}. */
+  /** See {@link Reloads#reload}. */
   synchronized CompletionStage<String> reload() {
     if (daemon == null) {
       pending = true;
       return CompletableFuture.completedFuture("the daemon is starting again");
     }
-    daemon.reportUnreadFile(Optional.empty());
+    daemon.reloads().reportUnreadFile(Optional.empty());
     try {
       DaemonConfig next = source.get();
       read = next;
       ConfigCheck.refuseUnstartable(next);
-      return daemon.reload(next);
+      return daemon.reloads().reload(next);
     } catch (ConfigException refused) {
-      return daemon.refuseReload(refused.problems());
+      return daemon.reloads().refuseReload(refused.problems());
     }
   }
 }

@@ -20,6 +20,7 @@ public record ConfigChange(DaemonConfig effective, List<String> taken, List<Stri
   private static final Set<String> ANY_TIME =
       Set.of(
           "restart_grace",
+          "on_problem",
           "server.log_level",
           "server.auth_file",
           "memberlist.join_members",

@@ -48,6 +48,7 @@ public final class ConfigCheck {
     addUnprotected(config.memberlist(), problems);
     addUnusable(config.server(), problems);
     addZoneless(config, problems);
+    addMissing("on_problem", config.onProblem(), HookConfig::command, problems);
     config.rings().forEach((name, ring) -> addMissingCommands("rings." + name, ring, problems));
     return problems;
   }

@@ -169,6 +169,7 @@ final class ConfigTree {
       complete(whole, election.appendProperty("on_leader_stop"), HOOK, failures);
       complete(whole, at.appendProperty("checks"), CHECK, failures);
     }
+    complete(whole, JsonPointer.compile("/on_problem"), HOOK, failures);
     for (String option : JobsConfig.OPTIONS) {
       complete(whole, JsonPointer.compile("/jobs/" + option), HOOK, failures);
     }

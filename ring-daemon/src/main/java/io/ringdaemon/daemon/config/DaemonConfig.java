@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  *     restart
  * @param quickFailover whether to report the work of a crashed process as ended, given proof
  * @param tableLog whether changes of locks, jobs and pools are appended to logs
+ * @param onProblem hooks that are told of problems that last
  * @param discoverRings whether to observe every ring that {@code discovery} finds
  * @param autoForgetDiscovered in which of them dead instances are forgotten
  * @param autoForgetDryRun whether to report such instances in all rings instead
@@ -44,6 +45,7 @@ public record DaemonConfig(
     Map<String, RingConfig> rings,
     Map<String, PartitionRingConfig> partitionRings,
     HaConfig ha,
+    List<HookConfig> onProblem,
     JobsConfig jobs,
     PoolsConfig pools,
     LocksConfig locks,
@@ -77,6 +79,7 @@ public record DaemonConfig(
     partitionRings = Collections.unmodifiableMap(new LinkedHashMap<>(partitionRings));
     InvalidSetting.unless(
         !rings.isEmpty() || discoverRings, "rings", "{}", "at least one ring, or discover_rings");
+    onProblem = HookConfig.limited("on_problem", onProblem);
     autoForgetDiscovered = List.copyOf(autoForgetDiscovered);
     for (String name : autoForgetDiscovered) {
       InvalidSetting.unless(
@@ -227,6 +230,7 @@ public record DaemonConfig(
         rings,
         partitionRings,
         ha,
+        onProblem,
         jobs,
         pools,
         locks,

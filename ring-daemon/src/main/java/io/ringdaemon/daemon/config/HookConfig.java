@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What is done when this node's instance begins or ceases to lead: a command or a webhook.
+ * What is done at an event, such as the start of a lead: a command or a webhook.
  *
  * @param name what logs and events call it; empty: the program, or scheme, host and port
  * @param command program and arguments; empty: a webhook
@@ -24,6 +24,8 @@ public record HookConfig(
     Format format,
     Duration timeout,
     int retries) {
+  private static final int MAX_HOOKS = 16;
+
   /** What a webhook's receiver expects. */
   public enum Format {
     /** That of the chat service which the URL belongs to, otherwise {@link #JSON}. */
@@ -61,6 +63,12 @@ public record HookConfig(
         "no format for a command");
     InvalidSetting.unlessWithin("timeout", timeout, "100ms", "10m");
     InvalidSetting.unlessWithin("retries", retries, 0, 10);
+  }
+
+  /** A copy of the list that {@code option} has. Refuses one that is too long. */
+  static List<HookConfig> limited(String option, List<HookConfig> hooks) {
+    InvalidSetting.unless(hooks.size() <= MAX_HOOKS, option, hooks.size(), "at most " + MAX_HOOKS);
+    return List.copyOf(hooks);
   }
 
   /** Refuses a name that makes no good label. */

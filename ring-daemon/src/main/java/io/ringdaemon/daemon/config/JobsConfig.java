@@ -8,17 +8,10 @@ public record JobsConfig(
     implements FeatureConfig {
   static final List<String> OPTIONS = List.of("on_failure", "on_overdue", "on_recovery");
 
-  private static final int MAX_HOOKS = 16;
-
   public JobsConfig {
-    onFailure = checked("on_failure", onFailure);
-    onOverdue = checked("on_overdue", onOverdue);
-    onRecovery = checked("on_recovery", onRecovery);
-  }
-
-  private static List<HookConfig> checked(String option, List<HookConfig> hooks) {
-    InvalidSetting.unless(hooks.size() <= MAX_HOOKS, option, hooks.size(), "at most " + MAX_HOOKS);
-    return List.copyOf(hooks);
+    onFailure = HookConfig.limited("on_failure", onFailure);
+    onOverdue = HookConfig.limited("on_overdue", onOverdue);
+    onRecovery = HookConfig.limited("on_recovery", onRecovery);
   }
 
   /** The hooks of one of the options. */

@@ -44,6 +44,7 @@ record NeededFile(String option, Path path, boolean program) {
     if (config.ha().enabled()) {
       read("ha.kvstore", config.ha().kvstore().files(), all);
     }
+    hooks("on_problem", config.onProblem(), all);
     JobsConfig.OPTIONS.forEach(option -> hooks("jobs." + option, config.jobs().hooks(option), all));
     return all.stream().distinct().toList();
   }

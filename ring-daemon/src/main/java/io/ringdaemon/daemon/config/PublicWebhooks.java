@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.config;
 import io.ringdaemon.gossip.mesh.security.SecretFile;
 import io.ringdaemon.gossip.mesh.security.SecretFileException;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ public final class PublicWebhooks {
     return areIn(file, config)
         ? Optional.of(
             new Finding(
+                ProblemCode.CREDENTIALS_AT_RISK,
                 Finding.Level.NOTICE,
                 "",
                 "Every user of this host can read the URL of a webhook in " + file + ".",
@@ -45,7 +47,9 @@ public final class PublicWebhooks {
 
   private static Stream<HookConfig> hooks(DaemonConfig config) {
     return Stream.concat(
-            JobsConfig.OPTIONS.stream().map(config.jobs()::hooks),
+            Stream.concat(
+                Stream.of(config.onProblem()),
+                JobsConfig.OPTIONS.stream().map(config.jobs()::hooks)),
             config.rings().values().stream()
                 .map(RingConfig::leaderElection)
                 .flatMap(it -> Stream.of(it.onLeaderStart(), it.onLeaderStop())))

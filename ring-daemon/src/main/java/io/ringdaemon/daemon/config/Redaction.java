@@ -85,6 +85,7 @@ public final class Redaction {
       hideAll(ring.path("leader_election").path("on_leader_stop"));
       hideAll(ring.path("checks"));
     }
+    hideAll(config.path("on_problem"));
     config.path("jobs").forEach(Redaction::hideAll);
   }
 

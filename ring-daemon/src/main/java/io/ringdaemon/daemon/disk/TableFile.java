@@ -54,6 +54,12 @@ public final class TableFile<V extends EntryMap<?, V>> implements TableDisk<V>, 
     this.reserve = awaited ? Optional.of(new Reserve(dir, name)) : Optional.empty();
   }
 
+  /** The table in a file that a search has found; see {@link ValueFile#peek(long)}. Blocks. */
+  public static <V extends EntryMap<?, V>> Optional<Content<V>> peek(
+      World world, DataDir dir, String name, TableFormat<V> format) {
+    return new ValueFile<>(world, dir, name, format).peek(MAX_BYTES);
+  }
+
   /** Empty once the table is in use, so that entries which it replaces take no memory. */
   @Override
   public Optional<Copy<V>> atStart() {

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +112,7 @@ public final class ValueFile<V> {
    */
   public Optional<Saved<V>> load(Duration maxAge, long maxBytes) {
     Instant until = Instant.ofEpochMilli(file.toFile().lastModified());
-    boolean isTooOld = Files.isRegularFile(file) && until.plus(maxAge).isBefore(world.now());
+    boolean isTooOld = isOlderThan(maxAge);
     // One that is too old is read only to fold its log in, so that the operator can still use it.
     Optional<V> saved = isTooOld && !Files.exists(files.log()) ? Optional.empty() : read(maxBytes);
     if (isTooOld) {
@@ -130,10 +131,28 @@ public final class ValueFile<V> {
    * it is damaged.
    */
   Optional<V> read(long maxBytes) {
-    return dir.readBetweenWrites(() -> readNow(maxBytes));
+    return dir.readBetweenWrites(() -> readNow(maxBytes, this::setAsideDamaged));
   }
 
-  private Optional<V> readNow(long maxBytes) {
+  /**
+   * Reads a file that may belong to somebody else, and so sets nothing aside; blocks. Empty if it
+   * is missing, damaged or of another kind.
+   */
+  public Optional<V> peek(long maxBytes) {
+    return dir.readBetweenWrites(() -> readNow(maxBytes, why -> {}));
+  }
+
+  /** Like {@link #peek(long)}, but also empty if {@link #load} would find the file too old. */
+  public Optional<V> peek(Duration maxAge, long maxBytes) {
+    return peek(maxBytes).filter(any -> !isOlderThan(maxAge));
+  }
+
+  private boolean isOlderThan(Duration maxAge) {
+    Instant modified = Instant.ofEpochMilli(file.toFile().lastModified());
+    return Files.isRegularFile(file) && modified.plus(maxAge).isBefore(world.now());
+  }
+
+  private Optional<V> readNow(long maxBytes, Consumer<String> onDamage) {
     if (!Files.isRegularFile(file)) {
       return Optional.empty();
     }
@@ -158,11 +177,11 @@ public final class ValueFile<V> {
       }
       return Optional.of(saved.value());
     } catch (MalformedValueException damaged) {
-      setAsideDamaged(Failures.message(damaged));
+      onDamage.accept(Failures.message(damaged));
     } catch (AccessDeniedException denied) {
       dir.kept().report(KeptFiles.Kind.UNREADABLE, DataDir.isDenied(file) ? file : files.log(), "");
     } catch (IOException unreadable) {
-      setAsideDamaged(DataDir.text(unreadable));
+      onDamage.accept(DataDir.text(unreadable));
     }
     return Optional.empty();
   }

@@ -43,13 +43,7 @@ public final class HookThread implements EventHooks {
     long began = world.nanoTime();
     Result result = HookRun.once(hook, event.environment(), event.body(), world.clock());
     Hooks.count(metrics, event.ring(), event.option(), result, world.nanoTime() - began);
-    String line =
-        "%s %s: %s%s"
-            .formatted(
-                event.option(),
-                hook.label(),
-                result.kind().word,
-                result.detail().isEmpty() ? "" : ": " + result.detail());
+    String line = result.line(event.option(), hook);
     LOG.log(result.ok() ? Level.INFO : Level.WARNING, "{0} {1}", event.text(), line);
     return result.ok() ? Optional.empty() : Optional.of(new Failure(line, result.retryAfter()));
   }

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.hooks;
 
+import io.ringdaemon.daemon.config.HookConfig;
 import java.time.Duration;
 
 /**
@@ -24,6 +25,12 @@ record Result(Kind kind, String detail, Duration retryAfter) {
     Kind(String word) {
       this.word = word;
     }
+  }
+
+  /** For logs and warnings, such as "on_failure mail: failed: exit code 1". */
+  String line(String option, HookConfig hook) {
+    return "%s %s: %s%s"
+        .formatted(option, hook.label(), kind.word, detail.isEmpty() ? "" : ": " + detail);
   }
 
   boolean ok() {

@@ -62,7 +62,7 @@ record Webhook(HttpUrl url, String body) {
         switch (format) {
           case JSON -> fields;
           case SLACK -> slack(line);
-          case DISCORD -> discord(line);
+          case DISCORD -> discord(line, event.path("runbook").asString(""));
           case TEAMS -> teams(line);
           // A workflow either posts the card to Teams, or is a user's own and reads the fields.
           case AUTO ->
@@ -95,14 +95,19 @@ record Webhook(HttpUrl url, String body) {
         .put("unfurl_media", false);
   }
 
-  private static ObjectNode discord(String line) {
+  /** A backslash would break the {@code link}, which is the daemon's own. */
+  private static ObjectNode discord(String line, String link) {
     ObjectNode message =
         JsonNodeFactory.instance
             .objectNode()
-            .put("content", DISCORD_MARKUP.matcher(line).replaceAll("\\\\$0"))
+            .put("content", escaped(line).replace(escaped(link), link))
             .put("flags", SUPPRESS_EMBEDS);
     message.putObject("allowed_mentions").putArray("parse");
     return message;
+  }
+
+  private static String escaped(String text) {
+    return DISCORD_MARKUP.matcher(text).replaceAll("\\\\$0");
   }
 
   /** Without {@code wait}, Discord reports success also for a message that it doesn't save. */

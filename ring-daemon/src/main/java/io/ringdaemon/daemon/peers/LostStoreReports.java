@@ -5,6 +5,7 @@ import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,6 +105,7 @@ final class LostStoreReports {
         ? Optional.empty()
         : Optional.of(
             new Finding(
+                ProblemCode.HOST_WITHOUT_STORE,
                 Finding.Level.WARNING,
                 "no store",
                 "These daemons can't use the store of the ring %s: %s."

@@ -20,6 +20,7 @@ import io.ringdaemon.store.RemoteKvStore;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -360,6 +361,7 @@ public final class StorePeers {
     boolean loopback =
         address.flatMap(HostPort::parse).filter(it -> HostPort.isLoopback(it.host())).isPresent();
     return new Finding(
+        ProblemCode.GOSSIP_FAILING,
         Finding.Level.WARNING,
         "no gossip",
         "Gossip doesn't reach %s, although the ring %s shows %s running. %s %s."
@@ -385,6 +387,7 @@ public final class StorePeers {
 
   private Finding stillJoining(String why) {
     return new Finding(
+        ProblemCode.GOSSIP_FAILING,
         Finding.Level.WARNING,
         "no gossip",
         "This daemon hasn't joined the others of the ring %s: it is %s."
@@ -395,6 +398,7 @@ public final class StorePeers {
 
   private static Finding unusableKeys(StoreTrouble trouble) {
     return new Finding(
+        ProblemCode.STORE_UNAVAILABLE,
         Finding.Level.WARNING,
         "no addresses",
         Wording.stop("Gossip addresses can't be used: " + Printable.text(trouble.text())),

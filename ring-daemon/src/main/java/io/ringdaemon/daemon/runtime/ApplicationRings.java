@@ -15,6 +15,7 @@ import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.Changes;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.RingStatus;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -242,7 +243,11 @@ public final class ApplicationRings {
         RingRuntime.events(ring.events()),
         gossip.store().isFull(key)
             ? List.of(
-                "Instances may be missing here, because rings of applications have used up their eighth of the heap. Raise -Xmx in JAVA_OPTS.")
+                PlainProblems.critical(
+                    ProblemCode.TABLE_FULL,
+                    "Instances may be missing here, because rings of applications have used up their eighth of the heap.",
+                    "Lookups may name the wrong owners.",
+                    "Raise -Xmx in JAVA_OPTS."))
             : List.of(),
         RingStatus.OwnFailures.NONE);
   }

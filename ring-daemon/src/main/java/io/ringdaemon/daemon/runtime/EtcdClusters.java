@@ -10,6 +10,7 @@ import io.ringdaemon.time.internal.WorkQueue;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.HttpProblem;
@@ -152,6 +153,7 @@ public final class EtcdClusters {
   private static Finding strangers(ClusterTrust trust) {
     long own = trust.ids().own();
     return new Finding(
+        ProblemCode.STORE_FOREIGN,
         Finding.Level.WARNING,
         "another etcd",
         own == ClusterTrust.NONE
@@ -175,6 +177,7 @@ public final class EtcdClusters {
       outlook = "The new ID is accepted when that cluster has been silent for a minute.";
     }
     return new Finding(
+        ProblemCode.STORE_FOREIGN,
         Finding.Level.WARNING,
         "another etcd",
         "Only another cluster of etcd answers: %s, but the store has %s. %s"
@@ -186,6 +189,7 @@ public final class EtcdClusters {
 
   private static Finding conflict(ClusterTrust.Ids ids) {
     return new Finding(
+        ProblemCode.STORE_FOREIGN,
         Finding.Level.ALARM,
         "two etcds",
         "This daemon has accepted the cluster %s of etcd, but the former cluster %s answers again, here or at a peer."

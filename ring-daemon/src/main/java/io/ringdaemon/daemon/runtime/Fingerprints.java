@@ -37,6 +37,7 @@ final class Fingerprints {
     versions.put(
         InstanceDesc.JOB_HOOKS,
         hooks(List.of(jobs.onFailure(), jobs.onOverdue(), jobs.onRecovery())));
+    versions.put(InstanceDesc.PROBLEM_HOOKS, config.onProblem().isEmpty() ? 0L : 1L);
     versions.values().removeIf(value -> value == 0);
     return versions;
   }

@@ -4,6 +4,7 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.http.Router;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +49,14 @@ public final class Fullness implements Feature {
       return Optional.empty();
     }
     String what = "The table of %s is %d %% full.".formatted(table, percent);
-    Finding full = new Finding(Finding.Level.WARNING, percent + " % full", what, effect, action);
+    Finding full =
+        new Finding(
+            ProblemCode.TABLE_FULL,
+            Finding.Level.WARNING,
+            percent + " % full",
+            what,
+            effect,
+            action);
     return Optional.of(new Summary("Room for " + table, "/docs/limits.md", List.of(full)));
   }
 

@@ -17,6 +17,8 @@ import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.time.World;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,6 +121,22 @@ public record Gossip(PeerMesh mesh, GossipKvStore store) {
   public List<String> problems() {
     return Stream.of(mesh.problems(), store.problems(), store.clockWarnings())
         .flatMap(List::stream)
+        .toList();
+  }
+
+  /** The {@link #problems} for the list of all. Any thread. */
+  public List<Finding> findings() {
+    return Stream.concat(
+            Stream.concat(mesh.problems().stream(), store.problems().stream())
+                .map(PlainProblems::ofGossip),
+            store.clockWarnings().stream()
+                .map(
+                    text ->
+                        PlainProblems.critical(
+                            ProblemCode.CLOCK_WRONG,
+                            text,
+                            "Dates and epochs can be wrong.",
+                            "Check time synchronization (chronyc tracking, timedatectl).")))
         .toList();
   }
 }

@@ -7,6 +7,7 @@ import io.ringdaemon.time.Loop;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.http.Router;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,13 +46,16 @@ public final class KeptFileWarnings implements Feature {
   @Override
   public Optional<Summary> summary() {
     List<Finding> problems = new ArrayList<>();
-    dir.kept().all().forEach(kept -> problems.add(finding(kept)));
+    dir.kept()
+        .all()
+        .forEach(kept -> problems.add(finding(kept).withSubject(kept.file().toString())));
     dir.kept()
         .failure()
         .ifPresent(
             why ->
                 problems.add(
                     warning(
+                        ProblemCode.DISK_FAILING,
                         "not saved",
                         "Data can't be set aside for " + why + ".",
                         "That file isn't written until then.",
@@ -67,18 +71,21 @@ public final class KeptFileWarnings implements Feature {
     return switch (kept.kind()) {
       case DAMAGED ->
           warning(
+              ProblemCode.DATA_SET_ASIDE,
               "damaged file",
               "The file %s is damaged%s.".formatted(file, detail),
               "Nothing of it is used. This node gets what the other hosts have; what only it had is lost.",
               "Check the disk, and your lists, jobs and keys. Then delete or move the file.");
       case UNREADABLE ->
           warning(
+              ProblemCode.DISK_FAILING,
               "unreadable file",
               "This daemon may not read %s.".formatted(file),
               "Nothing of it is used.",
               "Run this as root, and restart the daemon: " + dir.commandForRights());
       case REPLACED ->
           warning(
+              ProblemCode.DATA_SET_ASIDE,
               "replaced data",
               "Other hosts went on without data that this one had, with an empty table or a restored store. Its copy is kept in %s."
                   .formatted(file),
@@ -86,6 +93,7 @@ public final class KeptFileWarnings implements Feature {
               "Go back to that copy as docs/data.md says, or delete the file.");
       case UNDONE ->
           warning(
+              ProblemCode.DATA_SET_ASIDE,
               "undone edit",
               "Edits were undone by another leader%s.".formatted(detail),
               "It had missed them, or runs an older release. This host's version is kept in %s."
@@ -93,6 +101,7 @@ public final class KeptFileWarnings implements Feature {
               "Read that file, and make the edits again that you still want. Then delete it.");
       case HOLD ->
           warning(
+              ProblemCode.DATA_SET_ASIDE,
               "old data",
               "A saved table is older than %d days, so %s keeps it on hold."
                   .formatted(TableAges.MAX_COPY.toDays(), file),
@@ -102,8 +111,9 @@ public final class KeptFileWarnings implements Feature {
     };
   }
 
-  private static Finding warning(String label, String what, String effect, String action) {
-    return new Finding(Finding.Level.WARNING, label, what, effect, action);
+  private static Finding warning(
+      ProblemCode code, String label, String what, String effect, String action) {
+    return new Finding(code, Finding.Level.WARNING, label, what, effect, action);
   }
 
   @Override

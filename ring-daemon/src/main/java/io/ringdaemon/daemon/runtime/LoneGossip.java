@@ -8,6 +8,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.Router;
 import java.util.Collection;
@@ -115,6 +116,7 @@ public record LoneGossip(NodeContext node, Collection<RingRuntime> rings) implem
             .map(
                 cause ->
                     new Finding(
+                        ProblemCode.WORK_REFUSED,
                         Finding.Level.WARNING,
                         "no seeds",
                         cause,

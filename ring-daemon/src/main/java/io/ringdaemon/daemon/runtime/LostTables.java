@@ -11,6 +11,7 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.http.Router;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -170,6 +171,7 @@ public final class LostTables implements Feature {
             .map(
                 loss ->
                     new Finding(
+                        ProblemCode.DATA_SET_ASIDE,
                         Finding.Level.WARNING,
                         "old keys",
                         "This daemon was off for too long to use its saved keys, and no other host has brought them back. They are in %s."

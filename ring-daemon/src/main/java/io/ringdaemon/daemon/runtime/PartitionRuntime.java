@@ -132,7 +132,7 @@ public final class PartitionRuntime {
         index,
         store.kvstore().store().word(),
         RingRuntime.events(member.events()),
-        store.alert().stream().toList(),
+        store.problem().stream().toList(),
         member.keyHashDiffers());
   }
 }

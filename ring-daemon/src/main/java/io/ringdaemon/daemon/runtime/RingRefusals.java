@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.runtime;
 
 import io.ringdaemon.daemon.runtime.RingChoice.Claim;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import java.util.List;
 import java.util.Optional;
@@ -95,6 +96,7 @@ record RingRefusals(String title, RingChooser<?> chooser) {
 
   private Finding leftBehind(SavedRing left, String ring) {
     return new Finding(
+        ProblemCode.WORK_REFUSED,
         Finding.Level.WARNING,
         "left behind",
         "%s were left behind in the ring %s: %s."
@@ -114,6 +116,7 @@ record RingRefusals(String title, RingChooser<?> chooser) {
 
   Finding finding(Refusal why) {
     return new Finding(
+        ProblemCode.WORK_REFUSED,
         Finding.Level.WARNING,
         "refused",
         cause(why),

@@ -9,6 +9,7 @@ import io.ringdaemon.daemon.disk.EpochFile;
 import io.ringdaemon.daemon.disk.TokensFile;
 import io.ringdaemon.daemon.hooks.Hooks;
 import io.ringdaemon.daemon.peers.StorePeers;
+import io.ringdaemon.election.Alert;
 import io.ringdaemon.election.LeaderLock;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.Majority;
@@ -32,7 +33,9 @@ import io.ringdaemon.vote.FirstVoters;
 import io.ringdaemon.vote.StampedList;
 import io.ringdaemon.vote.Vote;
 import io.ringdaemon.vote.VoteStore;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.LastContact;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.health.Wording;
 import java.lang.System.Logger.Level;
@@ -394,6 +397,11 @@ public final class RingRuntime {
     member.lifecycler().ifPresent(it -> it.publish(InstanceDesc.NEEDS_RESTART, needs ? 1 : 0));
   }
 
+  /** Tells the other nodes whether they can leave it to this one to report problems. */
+  public void hasProblemHooks(boolean has) {
+    member.lifecycler().ifPresent(it -> it.publish(InstanceDesc.PROBLEM_HOOKS, has ? 1 : 0));
+  }
+
   /** Grants leases for the leader's work. Fails where this node is in no election. */
   public LeaseService leases() {
     return leases.orElseThrow(() -> new NoSuchElementException("no election in " + store.ring()));
@@ -432,12 +440,33 @@ public final class RingRuntime {
             .<LastContact>map(it -> new PeerContacts(it.mesh(), now))
             .orElse(LastContact.BY_HEARTBEAT),
         events(member.events()),
-        Stream.concat(store.alert().stream(), member.alerts().stream()).toList(),
-        member.majority().map(Majority::votersByAlert).orElse(Map.of()),
+        problems(),
         new RingStatus.OwnFailures(
-            hooks.map(Hooks::failures).orElse(List.of()),
             member.lifecycler().map(Lifecycler::storageTrouble).orElse(""),
             store.trouble().isPresent()));
+  }
+
+  private List<Finding> problems() {
+    List<Finding> found = new ArrayList<>(store.problem().stream().toList());
+    Map<String, Majority.VoterStatus> voters =
+        member.majority().map(Majority::votersByAlert).orElse(Map.of());
+    for (Alert alert : member.problems()) {
+      Stream<String> hosts =
+          Stream.ofNullable(voters.get(alert.text()))
+              .map(it -> RingStatus.hostOf(it, member.ring()));
+      found.add(PlainProblems.of(alert).about(hosts.toList()));
+    }
+    for (String failure : hooks.map(Hooks::failures).orElse(List.of())) {
+      found.add(
+          new Finding(
+              ProblemCode.HOOK_FAILED,
+              Finding.Level.WARNING,
+              "hook failed",
+              "A hook failed.",
+              Wording.stop(Wording.sentence(failure)),
+              "Fix the cause. Hooks run again when the leader changes."));
+    }
+    return found;
   }
 
   static List<RingStatus.Event> events(List<Event> events) {

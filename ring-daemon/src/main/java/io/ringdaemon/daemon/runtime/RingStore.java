@@ -19,6 +19,8 @@ import io.ringdaemon.store.multi.MultiKvStore;
 import io.ringdaemon.table.internal.FencedStore;
 import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.time.World;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
@@ -216,12 +218,15 @@ public record RingStore(
     return store.trouble(key);
   }
 
-  /** The same as a sentence for a page, with the age of what is shown. Any thread. */
-  Optional<String> alert() {
+  /** What keeps the store from having the ring, with the age of what is shown. Any thread. */
+  Optional<Finding> problem() {
     boolean full = gossip.filter(it -> it.isFull(key)).isPresent();
     return full
-        ? Optional.of(FULL)
-        : trouble().or(this::troubleOfOtherValues).map(trouble -> trouble.sentence(local.now()));
+        ? Optional.of(
+            PlainProblems.critical(ProblemCode.TABLE_FULL, FULL, "New hosts can't join.", ""))
+        : trouble()
+            .or(this::troubleOfOtherValues)
+            .map(it -> PlainProblems.ofStore(it.sentence(local.now())));
   }
 
   /** A write of the leader, jobs or locks can fail although heartbeats are written. */

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.runtime;
 import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +47,7 @@ public record ShortLeases(Duration needed, String cause) {
     }
     return Optional.of(
         new Finding(
+            ProblemCode.LEASE_TOO_SHORT,
             Finding.Level.WARNING,
             "short lease",
             "These %s have a lease that is too short for %s: %s."

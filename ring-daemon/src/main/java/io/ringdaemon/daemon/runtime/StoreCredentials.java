@@ -7,6 +7,7 @@ import io.ringdaemon.gossip.mesh.security.WatchedFiles;
 import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.Tls;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -110,6 +111,7 @@ public final class StoreCredentials {
         .map(
             files ->
                 new Finding(
+                    ProblemCode.CREDENTIALS_AT_RISK,
                     Finding.Level.WARNING,
                     "credentials",
                     Wording.stop(

@@ -11,6 +11,7 @@ import io.ringdaemon.time.Loop;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.http.Router;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -102,6 +103,7 @@ public final class StoreWarnings implements Feature {
   private static Finding restored(Noted noted, Map<String, Instant> lines) {
 
     return new Finding(
+        ProblemCode.STORE_RESTORED,
         Finding.Level.WARNING,
         "store restored",
         "The store of ring %s was restored or emptied: %s. Noticed at %s. What went back: %s."
@@ -119,6 +121,7 @@ public final class StoreWarnings implements Feature {
 
   private static Finding damaged(Noted noted, Map<String, Instant> lines) {
     return new Finding(
+        ProblemCode.STORE_EDITED,
         Finding.Level.WARNING,
         "store edited",
         "Somebody has deleted or changed entries of ring %s in %s. Noticed at %s, in %s."
@@ -145,6 +148,7 @@ public final class StoreWarnings implements Feature {
 
   private static Finding fillingUp(String store, EtcdSpace space) {
     return new Finding(
+        ProblemCode.STORE_FILLING,
         Finding.Level.WARNING,
         "etcd fills up",
         "%s %s: it keeps %,d old revisions, and uses %d%% of its quota of %,d MiB."

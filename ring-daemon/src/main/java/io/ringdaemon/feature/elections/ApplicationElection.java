@@ -12,6 +12,7 @@ import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.pool.internal.elections.CandidateObstacle;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.page.Address;
 import java.util.List;
 import java.util.Optional;
@@ -143,6 +144,7 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
       case HEALTHY, IDLE, ELECTING -> Optional.empty();
       case DOWN ->
           warning(
+              ProblemCode.ELECTION_VACANT,
               "The election %s has no leader, because its candidates have crashed or are cut off."
                   .formatted(name()),
               "Work that only the leader does has stopped.",
@@ -150,6 +152,7 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
                   .formatted(name()));
       case VACANT ->
           warning(
+                  ProblemCode.ELECTION_VACANT,
                   "The election %s has no leader, because %s has stopped renewing its lease."
                       .formatted(name(), holder),
                   "Work that only the leader does has stopped.",
@@ -157,6 +160,7 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
               .map(it -> it.about(lead().worker().map(PoolWorker::getNode).stream().toList()));
       case STUCK ->
           warning(
+              ProblemCode.WORK_STUCK,
               "The leader of the election %s is stuck: %s.".formatted(name(), holder),
               "Its task was told to stop, but hasn't ended. Nobody else leads before it has.",
               "Restart that process. If you can't, and the task may run twice: ring-daemon resign %s --force"
@@ -164,25 +168,29 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
       case FAILING ->
           lead().reason().endsWith(FailureReasons.LEADERS_CRASH)
               ? warning(
+                  ProblemCode.ELECTION_FAILING,
                   "The leaders of the election %s keep crashing.".formatted(name()),
                   "Each crash cuts the task off. This ends when a term lasts well beyond the last one that crashed.",
                   "See their logs. \"ring-daemon events %s\" names the processes."
                       .formatted(name()))
               : warning(
+                  ProblemCode.ELECTION_FAILING,
                   "The task of the election %s has failed on %s".formatted(name(), lead().reason()),
                   "The candidates take turns, until a task runs for well beyond the time after which that one failed.",
                   "Operators see the error on the election's page, and in the log of that process.");
       case RESTARTING ->
           warning(
+              ProblemCode.ELECTION_FAILING,
               "The task of the election %s returns at once, again and again.".formatted(name()),
               "Each return ends a term. What the task leaves running, such as a scheduler, then runs in every candidate.",
               "Make the task wait until its term ends, and stop what it has started before it returns.");
     };
   }
 
-  private Optional<Finding> warning(String what, String effect, String action) {
+  private Optional<Finding> warning(ProblemCode code, String what, String effect, String action) {
     return Optional.of(
-        RingProblems.warning(status().word(), what, effect, action)
+        RingProblems.warning(code, status().word(), what, effect, action)
+            .withSubject(name())
             .with(new Finding.Details(address().href(), "")));
   }
 }

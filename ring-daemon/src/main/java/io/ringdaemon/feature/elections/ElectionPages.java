@@ -193,7 +193,7 @@ final class ElectionPages {
     Terms terms = terms(election);
     List<Finding> findings = new ArrayList<>(summary(List.of(election)).problems());
     findings.add(
-        new Finding(
+        Finding.banner(
             election.leader().isPresent() ? Finding.Level.WELL : Finding.Level.NOTICE,
             "",
             election

@@ -8,6 +8,7 @@ import io.ringdaemon.vote.Vote;
 import io.ringdaemon.vote.VoterChange;
 import io.ringdaemon.vote.VoterList;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -32,6 +33,7 @@ final class VoterNotices {
     }
     return Optional.of(
         new Finding(
+            ProblemCode.NO_VOTERS,
             Finding.Level.NOTICE,
             "",
             "The ring %s has no voters.".formatted(ring.name()),
@@ -56,6 +58,7 @@ final class VoterNotices {
     }
     return Optional.of(
         new Finding(
+            ProblemCode.CONFIG_NOT_APPLIED,
             Finding.Level.NOTICE,
             "",
             "The voters of the ring %s are %s now, but this host's configuration doesn't say so yet."

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.job.JobStatus;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.SharedNames;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ final class JobNotices {
       List<String> more = paused.stream().skip(MAX_OF_A_KIND).map(JobView::name).toList();
       notices.add(
           Finding.notice(
+              ProblemCode.PAUSED,
               "More jobs are paused: " + Wording.names(more) + ".",
               "",
               "See all: ring-daemon jobs"));
@@ -44,6 +46,7 @@ final class JobNotices {
 
   private static Finding paused(JobView job) {
     return Finding.notice(
+        ProblemCode.PAUSED,
         "The job %s was paused%s.".formatted(job.name(), job.pause().orElseThrow().text()),
         "It doesn't run, and never becomes overdue.",
         "To end that: ring-daemon jobs %s --resume".formatted(job.name()));

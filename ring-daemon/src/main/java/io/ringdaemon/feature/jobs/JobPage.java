@@ -138,7 +138,7 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
           case HEALTHY, FAILING -> "";
         };
     String status = JobProblems.adjective(job.status());
-    return new Finding(
+    return Finding.banner(
         level(job), job.warns() ? status : "", job.name() + " is " + status + ".", last, action);
   }
 

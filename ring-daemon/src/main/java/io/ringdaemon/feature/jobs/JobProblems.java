@@ -8,6 +8,7 @@ import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -50,6 +51,7 @@ final class JobProblems {
         ? Optional.empty()
         : Optional.of(
             warning(
+                ProblemCode.CLOCK_WRONG,
                 "wrong due time",
                 "Jobs whose last due time was far from the cluster's time: "
                     + Wording.names(names)
@@ -79,38 +81,53 @@ final class JobProblems {
         switch (status) {
           case OVERDUE ->
               warning(
+                  ProblemCode.JOB_OVERDUE,
                   label,
                   what,
                   "No host has begun them in time.",
                   "Check cron and the units on the hosts. If a job is no longer needed: ring-daemon jobs NAME --remove");
           case FAILING ->
               warning(
-                  label, what, "Their last run failed, or they are lost again and again.", LOOK);
+                  ProblemCode.JOB_FAILING,
+                  label,
+                  what,
+                  "Their last run failed, or they are lost again and again.",
+                  LOOK);
           case CONFLICT ->
               warning(
+                  ProblemCode.JOB_INCOMPLETE,
                   label,
                   what,
                   "A job didn't run, because another application, a line or program with another period, or a service has its name.",
                   "If they do different work, give each its own name; if not, the same options. See which: ring-daemon jobs NAME");
           case OVERLAPPED ->
               warning(
+                  ProblemCode.JOB_INCOMPLETE,
                   label,
                   what,
                   "A run that wasn't renewed in time went on beside a later one.",
                   "Check their work, and what kept the process from renewing. " + LOOK);
           case SKIPPED ->
               warning(
+                  ProblemCode.JOB_INCOMPLETE,
                   label,
                   what,
                   "A period or a due time has passed without a run.",
                   "See when and why: ring-daemon jobs NAME");
           case UNKNOWN ->
               warning(
+                  ProblemCode.JOB_INCOMPLETE,
                   label,
                   what,
                   "This node has heard no leader for longer than their leases. Unless one leads out of its reach, they have stopped.",
                   "Check the ring's leader and its voters, and this host's network.");
-          default -> warning(label, what, "Their last run may not have finished its work.", LOOK);
+          default ->
+              warning(
+                  ProblemCode.JOB_INCOMPLETE,
+                  label,
+                  what,
+                  "Their last run may not have finished its work.",
+                  LOOK);
         };
     return Optional.of(problem.about(all.stream().map(JobProblems::lostOn).toList()));
   }
@@ -135,6 +152,7 @@ final class JobProblems {
         ? Optional.empty()
         : Optional.of(
             warning(
+                ProblemCode.HOOK_FAILED,
                 "not delivered",
                 "A hook hasn't heard of the events of these jobs: " + Wording.names(names) + ".",
                 "The leader keeps trying for an hour.",
@@ -145,6 +163,7 @@ final class JobProblems {
 
   static Finding hookFailed(String failure) {
     return warning(
+        ProblemCode.HOOK_FAILED,
         "hook failed",
         "A hook of jobs failed: " + failure,
         "An event may have reached nobody.",
@@ -153,6 +172,7 @@ final class JobProblems {
 
   static Finding errorsNotSaved(String why) {
     return warning(
+        ProblemCode.DISK_FAILING,
         "errors not saved",
         "The standard error of failed jobs can't be saved: " + why + ".",
         "It is lost when this daemon restarts.",
@@ -198,6 +218,7 @@ final class JobProblems {
             why ->
                 problems.add(
                     warning(
+                        ProblemCode.DISK_FAILING,
                         "not saved",
                         "Jobs can't be saved: " + why + ".",
                         !ring.isGossiped()
@@ -207,6 +228,7 @@ final class JobProblems {
     if (ring.file().filter(it -> it.usesReserve() && it.failure().isEmpty()).isPresent()) {
       problems.add(
           warning(
+              ProblemCode.DISK_FAILING,
               "disk full",
               "Jobs couldn't be saved, so the space reserved for them is used up.",
               "None begins unless a majority of voters can save it.",
@@ -218,6 +240,7 @@ final class JobProblems {
             why ->
                 problems.add(
                     warning(
+                        ProblemCode.WORK_WAITING,
                         "waiting",
                         "Jobs wait, because " + why + ".",
                         "None begins until then.",
@@ -238,6 +261,7 @@ final class JobProblems {
         .map(
             any ->
                 warning(
+                    ProblemCode.SETTINGS_DIFFER,
                     "shared ring",
                     "Other programs write the ring %s, whose jobs are entries: %s."
                         .formatted(ring.name(), Wording.names(names)),
@@ -247,6 +271,7 @@ final class JobProblems {
 
   private static Finding servicesWait(Instant until) {
     return warning(
+        ProblemCode.WORK_WAITING,
         "services wait",
         "Services wait until about %s, because the store was restored."
             .formatted(until.truncatedTo(ChronoUnit.SECONDS)),
@@ -256,13 +281,15 @@ final class JobProblems {
 
   private static Finding leftOut(List<String> names) {
     return warning(
+        ProblemCode.OLDER_RELEASE,
         "older daemons",
         "These daemons can't use jobs that are entries in the store: " + Wording.names(names) + ".",
         "No job runs on their hosts, and the others don't let them lead.",
         "Upgrade them, and set memberlist.join_through_store. Or go back with \"ring-daemon jobs --fold\": see docs/stores.md.");
   }
 
-  private static Finding warning(String label, String what, String effect, String action) {
-    return new Finding(Finding.Level.WARNING, label, what, effect, action);
+  private static Finding warning(
+      ProblemCode code, String label, String what, String effect, String action) {
+    return new Finding(code, Finding.Level.WARNING, label, what, effect, action);
   }
 }

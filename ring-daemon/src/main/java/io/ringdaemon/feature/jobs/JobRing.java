@@ -37,6 +37,8 @@ record JobRing(
     Optional<SavedTable<JobTable>> moving,
     String refusal,
     Supplier<Optional<String>> whyOutdated) {
+  static final TableFormat<JobTable> FORMAT =
+      new TableFormat<>(JobCodec.INSTANCE, JobCodec::encodeCopy, JobCodec::decodeCopy);
   static final String NO_RING =
       "This node runs no jobs. They belong to the ring \"jobs\", or else the first, which needs register and leader_election.enabled. Use the same rings as the other hosts.";
 
@@ -97,12 +99,7 @@ record JobRing(
 
   /** Reads the file, so it blocks. {@code awaited}: whether jobs will wait for this disk. */
   static TableFile<JobTable> openFile(NodeContext node, String name, boolean awaited) {
-    return new TableFile<>(
-        node.clusterWorld(),
-        node.dataDir(),
-        name,
-        new TableFormat<>(JobCodec.INSTANCE, JobCodec::encodeCopy, JobCodec::decodeCopy),
-        awaited);
+    return new TableFile<>(node.clusterWorld(), node.dataDir(), name, FORMAT, awaited);
   }
 
   /** Whether this node runs a ring's jobs, or keeps them as a witness. */

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.jobs;
 
+import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.daemon.runtime.LoneGossip;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
@@ -75,10 +76,15 @@ record JobRings(
     for (String name : saved) {
       if (rings.stream().noneMatch(it -> it.name().equals(name) && it.isGossiped())) {
         String file = RingValue.JOBS.file(name);
-        JobRing.openFile(node, file, false)
-            .atStart()
-            .ifPresent(
-                it -> left.add(new LeftJobs(name, node.dataDir().resolve(file), it.table())));
+        Path path = node.dataDir().resolve(file);
+        TableFile.peek(node.clusterWorld(), node.dataDir(), file, JobRing.FORMAT)
+            .ifPresentOrElse(
+                it -> left.add(new LeftJobs(name, path, it.copy().table())),
+                () ->
+                    LOG.log(
+                        System.Logger.Level.WARNING,
+                        "{0} can''t be read, so its jobs are unknown",
+                        path));
       }
     }
     JobRings started =

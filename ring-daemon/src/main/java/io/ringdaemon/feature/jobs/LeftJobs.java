@@ -3,6 +3,7 @@ package io.ringdaemon.feature.jobs;
 import io.ringdaemon.job.JobTable;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,6 +36,7 @@ record LeftJobs(String ring, Path file, JobTable table) {
         ? Optional.empty()
         : Optional.of(
             new Finding(
+                ProblemCode.WORK_REFUSED,
                 Finding.Level.WARNING,
                 names.size() + " left behind",
                 "Jobs were left behind in the ring %s: %s.".formatted(ring, Wording.names(names)),

@@ -5,6 +5,7 @@ import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.console.JsonTree;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.Body;
 import io.ringdaemon.web.http.HttpHandler;
@@ -150,6 +151,7 @@ public final class RefusedJobs {
             ? "the account %s may not use their names".formatted(limit.account)
             : "they have no token that may run them";
     return new Finding(
+        ProblemCode.WORK_REFUSED,
         Finding.Level.WARNING,
         jobs.size() + " refused",
         "Jobs that this daemon refuses, because %s: %s.".formatted(cause, Wording.names(jobs)),

@@ -38,7 +38,7 @@ record ChosenLocks(ChosenRing<LockTable, LockRuntime> chosen) implements LockSer
             RingValue.LOCKS.codec(),
             List.of(RingValue.LOCKS.name()),
             false,
-            file -> Optional.of(LockRuntime.load(node, LockRuntime.file(node, file)).table()),
+            file -> LockRuntime.peek(node, file),
             table ->
                 table.keys("").stream()
                     .filter(it -> !it.isTombstone())

@@ -70,13 +70,20 @@ final class LockRuntime implements LockService, ChosenRing.Running {
     return node.create(() -> new LockRuntime(node, store, ring.member(), file, saved, voted));
   }
 
-  static ValueFile<Content<LockTable>> file(NodeContext node, String name) {
+  private static ValueFile<Content<LockTable>> file(NodeContext node, String name) {
     return new ValueFile<>(
         node.clusterWorld(), node.dataDir(), name, TableFormat.of(RingValue.LOCKS.codec()));
   }
 
+  /** Reads a file that a search has found, and leaves it where it is. Blocks. */
+  static Optional<LockTable> peek(NodeContext node, String name) {
+    return file(node, name)
+        .peek(node.config().memberlist().tombstoneRetention(), 2 * MAX_MEMORY)
+        .map(it -> it.copy().table());
+  }
+
   /** Blocks. */
-  static SavedLocks load(NodeContext node, ValueFile<Content<LockTable>> file) {
+  private static SavedLocks load(NodeContext node, ValueFile<Content<LockTable>> file) {
     return file.load(node.config().memberlist().tombstoneRetention(), 2 * MAX_MEMORY)
         .map(it -> new SavedLocks(it.value().copy().table(), it.until()))
         .orElse(SavedLocks.NONE);

@@ -9,6 +9,7 @@ import io.ringdaemon.daemon.runtime.SnapshotSource;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.http.Access;
 import io.ringdaemon.web.http.Router;
 import java.util.List;
@@ -51,6 +52,7 @@ public final class Locks implements Feature, SnapshotSource {
             .map(
                 why ->
                     new Finding(
+                        ProblemCode.DISK_FAILING,
                         Finding.Level.WARNING,
                         "not saved",
                         "Locks can't be saved: " + why + ".",

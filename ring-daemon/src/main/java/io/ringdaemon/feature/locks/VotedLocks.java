@@ -17,6 +17,7 @@ import io.ringdaemon.table.internal.log.TableFormat;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.http.Router;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,6 +142,7 @@ final class VotedLocks implements Feature {
       String names = String.join(", ", missing.stream().limit(MAX_NAMES).toList());
       problems.add(
           new Finding(
+              ProblemCode.SETTINGS_DIFFER,
               Finding.Level.WARNING,
               "locks.strong differs",
               "Daemons that can lead and lack locks.strong: " + names + ".",
@@ -158,6 +160,7 @@ final class VotedLocks implements Feature {
 
   private static Finding noLocks(String locks, String why, String advice) {
     return new Finding(
+        ProblemCode.WORK_WAITING,
         Finding.Level.WARNING,
         "no locks",
         locks + " can't be changed: " + why + ".",
@@ -167,6 +170,7 @@ final class VotedLocks implements Feature {
 
   private static Finding advisory(String why, String advice) {
     return new Finding(
+        ProblemCode.SETTINGS_DIFFER,
         Finding.Level.WARNING,
         "advisory",
         "Locks are advisory: " + why + ".",
@@ -184,6 +188,7 @@ final class VotedLocks implements Feature {
               why ->
                   problems.add(
                       new Finding(
+                          ProblemCode.DISK_FAILING,
                           Finding.Level.WARNING,
                           "not saved",
                           "Strong locks can't be saved: " + why + ".",

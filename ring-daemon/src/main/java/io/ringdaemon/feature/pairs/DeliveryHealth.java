@@ -2,6 +2,7 @@ package io.ringdaemon.feature.pairs;
 
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -67,6 +68,7 @@ final class DeliveryHealth {
         .map(
             it ->
                 new Finding(
+                    ProblemCode.SAMPLES_UNDELIVERED,
                     Finding.Level.WARNING,
                     "not delivered",
                     Wording.stop(

@@ -41,7 +41,7 @@ public final class Pairs implements Feature {
   }
 
   /** Starts the proxy if it is enabled. Otherwise shows the pairs of a Mimir in gossip. Blocks. */
-  public static Feature start(NodeContext node, Stores stores) {
+  public static Feature start(NodeContext node, Stores stores, String fileName) {
     HaConfig config = node.config().ha();
     if (!config.enabled()) {
       Optional<Gossip> observed = node.gossip().filter(any -> node.config().discoverRings());
@@ -53,7 +53,7 @@ public final class Pairs implements Feature {
     World world = node.gossip().map(it -> it.store().world()).orElse(node.world());
     HaRuntime.ElectionsStart elections =
         config.kvstore().store() == KvStoreConfig.Store.MEMBERLIST
-            ? gossipedAndSaved(node, config)
+            ? gossipedAndSaved(node, config, fileName)
             : (tracker, listener, memory) ->
                 new StoredElections(
                     world,
@@ -75,9 +75,9 @@ public final class Pairs implements Feature {
     return new Pairs(runtime);
   }
 
-  private static HaRuntime.ElectionsStart gossipedAndSaved(NodeContext node, HaConfig config) {
-    var file =
-        ValueFile.of(node.world(), node.dataDir(), "ha.elections", ElectedReplicasCodec.INSTANCE);
+  private static HaRuntime.ElectionsStart gossipedAndSaved(
+      NodeContext node, HaConfig config, String fileName) {
+    var file = ValueFile.of(node.world(), node.dataDir(), fileName, ElectedReplicasCodec.INSTANCE);
     ElectedReplicas saved =
         file.load(node.config().memberlist().tombstoneRetention(), Heap.FOR_LIMITS / 16)
             .filter(it -> it.until().plus(MAX_RESTART).isAfter(node.world().now()))

@@ -7,6 +7,7 @@ import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
@@ -35,6 +36,7 @@ record PairsPage(DaemonState state, PairSource source) {
         trouble.map(
             it ->
                 new Finding(
+                    ProblemCode.STORE_UNAVAILABLE,
                     Level.WARNING,
                     "store",
                     it.sentence(now),
@@ -82,11 +84,11 @@ record PairsPage(DaemonState state, PairSource source) {
     List<String> silent =
         status.clusters().stream().filter(status::isSilent).map(it -> it.id().cluster()).toList();
     if (!silent.isEmpty()) {
-      return new Finding(
-          Level.WARNING,
+      return Finding.banner(
+          Level.NOTICE, // no problem in the list, because only another daemon may get the samples
           silent.size() + " silent",
           "No samples arrive from " + Wording.names(silent) + ".",
-          "All replicas are silent.",
+          "All replicas are silent, or send to other daemons.",
           "Check whether they run, and their remote write errors.");
     }
     String text =
@@ -94,7 +96,7 @@ record PairsPage(DaemonState state, PairSource source) {
             ? "No samples have arrived yet."
             : "Samples arrive from "
                 + Wording.count(status.clusters().size(), "cluster.", "clusters.");
-    return new Finding(Level.WELL, "", text, "", "");
+    return Finding.banner(Level.WELL, "", text, "", "");
   }
 
   private static List<Table.Action> actions(ClusterStatus cluster) {

@@ -4,6 +4,7 @@ import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.proto.PoolOtherList;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,7 @@ final class OtherLists {
     }
     return Optional.of(
         Finding.notice(
+            ProblemCode.NAME_CONFLICT,
             "A worker on %s has started with items of which the pool %s has none, such as %s."
                 .formatted(
                     Wording.shown(noted.getNode()),

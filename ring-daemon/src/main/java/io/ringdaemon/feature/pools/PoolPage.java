@@ -290,7 +290,7 @@ final class PoolPage {
     List<Finding> findings = new ArrayList<>();
     PoolProblems.stuck(pool, worker).ifPresent(findings::add);
     findings.add(
-        new Finding(
+        Finding.banner(
             level(worker),
             "",
             "%s holds %s."
@@ -304,7 +304,7 @@ final class PoolPage {
 
   private Finding gone(String id, List<Former> former) {
     Optional<Term> last = former.stream().findFirst().map(Former::term);
-    return new Finding(
+    return Finding.banner(
         last.map(Terms::level).orElse(Level.NOTICE),
         "",
         last.map(term -> Terms.who(id, term.host())).orElse(Wording.shown(id))
@@ -339,7 +339,7 @@ final class PoolPage {
         item.shown(),
         links.item(item),
         subject(item),
-        List.of(new Finding(item.status().level(), "", what, terms.story(item, "had it"), "")),
+        List.of(Finding.banner(item.status().level(), "", what, terms.story(item, "had it"), "")),
         outputs,
         List.of(terms.table(item, "Worker", this::workerHref)));
   }

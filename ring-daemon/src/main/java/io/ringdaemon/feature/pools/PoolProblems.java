@@ -14,6 +14,7 @@ import io.ringdaemon.pool.internal.Term;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,9 @@ final class PoolProblems {
   /** Without those of their ring, which can name other pools. */
   static List<Finding> ofEach(PoolRing ring, List<PoolView> pools) {
     List<Finding> problems = new ArrayList<>();
-    pools.forEach(pool -> problems.addAll(of(pool, Terms.of(ring, pool))));
+    for (PoolView pool : pools) {
+      of(pool, Terms.of(ring, pool)).forEach(it -> problems.add(it.withSubject(pool.name())));
+    }
     SettingsFindings.olderDaemons(ring, pools).ifPresent(problems::add);
     for (PoolView pool : pools) {
       pool.sharedName(PoolKind.POOL).ifPresent(problems::add);
@@ -49,6 +52,7 @@ final class PoolProblems {
     if (!unassigned.isEmpty()) {
       problems.add(
           warning(
+                  ProblemCode.POOL_UNASSIGNED,
                   unassigned.size() + " unassigned",
                   "The pool %s has %s without a worker."
                       .formatted(pool.name(), Wording.count(unassigned.size(), "item", "items")),
@@ -64,6 +68,7 @@ final class PoolProblems {
     if (!failing.isEmpty()) {
       problems.add(
           warning(
+                  ProblemCode.POOL_FAILING,
                   failing.size() + " failing",
                   "The pool %s has %s."
                       .formatted(
@@ -77,6 +82,7 @@ final class PoolProblems {
     if (!restarting.isEmpty()) {
       problems.add(
           warning(
+                  ProblemCode.POOL_FAILING,
                   restarting.size() + " restarting",
                   "The pool %s has %s whose work ends at once, again and again."
                       .formatted(pool.name(), Wording.count(restarting.size(), "item", "items")),
@@ -90,6 +96,7 @@ final class PoolProblems {
     if (!hosts.isEmpty()) {
       problems.add(
           warning(
+                  ProblemCode.POOL_FAILING,
                   "crashing workers",
                   "The workers of the pool %s on %s keep crashing."
                       .formatted(pool.name(), Wording.names(hosts)),
@@ -123,6 +130,7 @@ final class PoolProblems {
     }
     Finding problem =
         warning(
+            ProblemCode.WORK_STUCK,
             items.size() + " stuck",
             "The pool %s has %s on the worker %s: %s."
                 .formatted(

@@ -7,6 +7,7 @@ import io.ringdaemon.pool.internal.Settings;
 import io.ringdaemon.proto.PoolSettings;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ final class SettingsFindings {
         ? Optional.empty()
         : Optional.of(
             RingProblems.warning(
+                ProblemCode.OLDER_RELEASE,
                 "older release",
                 "These daemons run a release without settings and pauses of pools: %s."
                     .formatted(Wording.names(older)),
@@ -47,6 +49,7 @@ final class SettingsFindings {
             item ->
                 notices.add(
                     notice(
+                        ProblemCode.UNEVEN_LAYOUT,
                         pool,
                         "heavy item",
                         "The item %s of the pool %s weighs more than a worker's share."
@@ -57,6 +60,7 @@ final class SettingsFindings {
     if (!zones.isEmpty()) {
       notices.add(
           notice(
+              ProblemCode.UNEVEN_LAYOUT,
               pool,
               "empty zone",
               "The pool %s has items, but no worker, in these zones: %s."
@@ -71,6 +75,7 @@ final class SettingsFindings {
     PoolSettings settings = pool.pool().settings();
     int stopping = pool.pool().grants().size();
     return notice(
+        ProblemCode.PAUSED,
         pool,
         "paused",
         "The pool %s was paused at %s%s."
@@ -86,8 +91,8 @@ final class SettingsFindings {
   }
 
   private static Finding notice(
-      PoolView pool, String label, String what, String effect, String action) {
-    return new Finding(Finding.Level.NOTICE, label, what, effect, action)
+      ProblemCode code, PoolView pool, String label, String what, String effect, String action) {
+    return new Finding(code, Finding.Level.NOTICE, label, what, effect, action)
         .with(new Finding.Details(new PoolLinks(pool).pool().href(), ""));
   }
 }

@@ -11,6 +11,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.api.Gauges;
 import io.ringdaemon.web.health.Status;
 import io.ringdaemon.web.health.Wording;
@@ -107,6 +108,7 @@ public final class Targets implements Feature {
       if (!list.unscraped().isEmpty()) {
         problems.add(
             new Finding(
+                ProblemCode.TARGETS_UNSCRAPED,
                 Finding.Level.ALARM,
                 "not scraped",
                 "Nobody scrapes %s of the list %s."
@@ -125,6 +127,7 @@ public final class Targets implements Feature {
               problem ->
                   problems.add(
                       new Finding(
+                          ProblemCode.TARGETS_UNSCRAPED,
                           Finding.Level.WARNING,
                           "not read",
                           "Targets of the list %s can't be read: %s.".formatted(list.name, problem),

@@ -207,14 +207,18 @@ public final class PoolRing {
   }
 
   /** Reads the file, so it blocks. {@code awaited}: whether changes will wait for this disk. */
-  public static TableFile<PoolTable> openFile(NodeContext node, String name, boolean awaited) {
-    return new TableFile<>(
-        node.clusterWorld(),
-        node.dataDir(),
-        name,
-        new TableFormat<>(
-            PoolCodec.INSTANCE, PoolCodec::encodeCopy, PoolCodec::decodeCopy, /* splits= */ true),
-        awaited);
+  private static TableFile<PoolTable> openFile(NodeContext node, String name, boolean awaited) {
+    return new TableFile<>(node.clusterWorld(), node.dataDir(), name, format(), awaited);
+  }
+
+  /** Reads a file that a search has found, and leaves it where it is. Blocks. */
+  public static Optional<TableFormat.Content<PoolTable>> peek(NodeContext node, String name) {
+    return TableFile.peek(node.clusterWorld(), node.dataDir(), name, format());
+  }
+
+  private static TableFormat<PoolTable> format() {
+    return new TableFormat<>(
+        PoolCodec.INSTANCE, PoolCodec::encodeCopy, PoolCodec::decodeCopy, /* splits= */ true);
   }
 
   private static String fileName(RingStore place, String table) {

@@ -5,6 +5,7 @@ import io.ringdaemon.daemon.runtime.ShortLeases;
 import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ public final class RingProblems {
     if (!ring.hasLeader()) {
       problems.add(
           warning(
+                  ProblemCode.NO_LEADER,
                   "no leader",
                   "This node sees no leader for %s, so what it shows of them may be out of date."
                       .formatted(kind),
@@ -31,6 +33,7 @@ public final class RingProblems {
     if (!ring.member().incomplete().isEmpty()) {
       problems.add(
           warning(
+              ProblemCode.WORK_WAITING,
               "incomplete",
               "This node lacks a part of these pools: %s."
                   .formatted(Wording.names(ring.member().incomplete().stream().sorted().toList())),
@@ -41,6 +44,7 @@ public final class RingProblems {
     if (!older.isEmpty()) {
       problems.add(
           warning(
+              ProblemCode.OLDER_RELEASE,
               "older release",
               (ring.isInStore()
                       ? "These daemons can't keep %s in etcd or Consul: %s."
@@ -57,6 +61,7 @@ public final class RingProblems {
     if (unsaved.isPresent() || ring.files().stream().anyMatch(TableFile::usesReserve)) {
       problems.add(
           warning(
+              ProblemCode.DISK_FAILING,
               "not saved",
               Wording.capital(kind)
                   + unsaved
@@ -78,6 +83,7 @@ public final class RingProblems {
         .map(
             why ->
                 warning(
+                        ProblemCode.WORK_WAITING,
                         "waiting",
                         Wording.capital(ring.kind().plural()) + " wait, because " + why + ".",
                         "No item moves until then, and workers may stop.",
@@ -113,7 +119,8 @@ public final class RingProblems {
         .toList();
   }
 
-  public static Finding warning(String label, String what, String effect, String action) {
-    return new Finding(Finding.Level.WARNING, label, what, effect, action);
+  public static Finding warning(
+      ProblemCode code, String label, String what, String effect, String action) {
+    return new Finding(code, Finding.Level.WARNING, label, what, effect, action);
   }
 }

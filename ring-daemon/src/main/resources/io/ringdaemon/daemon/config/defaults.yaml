@@ -473,6 +473,10 @@ ha:
   # prefix is ha-tracker/, as in Mimir.
   kvstore: {}
 
+# Hooks to run when a warning or worse has lasted 30 seconds, and again when it has ended. At most 16, with the options of
+# on_leader_start. Give all nodes the same. See docs/problems.md. Can be reloaded.
+on_problem: []
+
 # Hooks that report the state of jobs. The leader runs them, so give all nodes the same. See docs/jobs.md.
 jobs:
   # Hooks to run in order when a job begins to fail, at most 16, with the options of on_leader_start.

@@ -172,7 +172,7 @@ class OtherHostsTest {
       daemons.add(Startup.start(config("second"), false));
       awaitOnAll(daemons, text -> text.contains("anonymous readers are allowed on second."));
       Files.writeString(own, Files.readString(accounts));
-      daemons.get(1).reload(config("second"));
+      daemons.get(1).reloads().reload(config("second"));
       awaitOnAll(daemons, text -> !text.contains("on second"));
     } finally {
       daemons.forEach(Daemon::leave);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.LoopbackConfig;
 import io.ringdaemon.daemon.harness.Requests;
+import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.health.ProblemList;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -88,6 +90,17 @@ final class ReleasedDataTest {
     // The service "web" was running, with a stop time of an hour. Its holder keeps it.
     assertThat(post("/api/v1/jobs/web/begin?holder=new&wait=1s")).isEqualTo(409);
     assertThat(post("/api/v1/jobs/web/renew?holder=e")).isEqualTo(200);
+    assertNoProblemWithItsData(upgraded);
+  }
+
+  /** The work in the data is old and some hosts are missing, so only the node's problems count. */
+  static void assertNoProblemWithItsData(Daemon daemon) {
+    eventually(
+        () ->
+            assertThat(ProblemList.of(daemon.snapshot(), daemon.gossip()).problems())
+                .map(ProblemList.Problem::finding)
+                .filteredOn(it -> it.isWarning() && it.code().scope() == ProblemCode.Scope.NODE)
+                .isEmpty());
   }
 
   /** The copies are new files, so none is too old to be restored. */

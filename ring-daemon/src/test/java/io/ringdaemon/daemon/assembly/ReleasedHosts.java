@@ -176,6 +176,7 @@ final class ReleasedHosts implements AutoCloseable {
         .forEachEntry(
             (path, answer) ->
                 eventually(() -> assertContains(path, ask("GET", path, 200), answer)));
+    daemons.forEach(ReleasedDataTest::assertNoProblemWithItsData);
   }
 
   JsonNode ask(String method, String path, int status) throws Exception {

@@ -162,6 +162,7 @@ class ConfigValuesTest {
       quick_failover: true
       table_log: true
       pools: {workers_may_create: true, min_lease: 1m, fallback_urls: ['https://a:1'], fallback_skips_min_lease: true}
+      on_problem: [{name: d, command: [cat], webhook: "", format: auto, timeout: 4s, retries: 2}]
       jobs:
         on_failure: [{name: a, command: [sh], webhook: "", format: auto, timeout: 1s, retries: 0}]
         on_overdue: [{name: b, command: [], webhook: "http://h", format: teams, timeout: 2s, retries: 1}]

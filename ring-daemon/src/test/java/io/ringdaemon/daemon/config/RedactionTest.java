@@ -49,6 +49,7 @@ class RedactionTest {
                 checks:
                   - {http: "http://b.example:81/ready?key=hush"}
                   - {exec: [/bin/check, hush]}
+            on_problem: [{webhook: "https://a.example/hush"}]
             jobs:
               on_failure: [{webhook: "https://a.example/hush"}]
               on_recovery: [{command: [/bin/tell, hush]}]

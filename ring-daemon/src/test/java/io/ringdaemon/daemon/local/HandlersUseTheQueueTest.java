@@ -24,7 +24,7 @@ class HandlersUseTheQueueTest {
       Pattern.compile("(?ms)^  (?=\\w)[^(;{]*?(\\w+)\\([^;{]*\\{$(.*?)^  }");
 
   @Test
-  void onlyTheStartTheStopAndAReloadGoToTheLoopDirectly() throws IOException {
+  void onlyTheStartAndTheStopGoToTheLoopDirectly() throws IOException {
     List<String> found = new ArrayList<>();
     try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -43,9 +43,8 @@ class HandlersUseTheQueueTest {
     assertThat(found)
         .containsExactlyInAnyOrder(
             "Daemon.Daemon",
-            "Daemon.reload",
             "Daemon.leave",
-            "Startup.start",
+            "Drain.start",
             "Jobs.stop",
             "HaRuntime.stop",
             "LockRuntime.stop");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.Views;
 import java.util.Optional;
@@ -31,7 +32,14 @@ class PairsPageTest {
     assertThat(site.form("/ha", "cluster", "prod", "forget", "true").status()).isEqualTo(404);
     assertThat(source.changes).containsExactly("elect b t/prod", "forget t/test");
     StoreTrouble down = new StoreTrouble("etcd is down", Views.NOW, Optional.of(Views.NOW));
-    Finding undelivered = new Finding(Finding.Level.WARNING, "tag", "Nothing arrives.", "", "");
+    Finding undelivered =
+        new Finding(
+            ProblemCode.SAMPLES_UNDELIVERED,
+            Finding.Level.WARNING,
+            "tag",
+            "Nothing arrives.",
+            "",
+            "");
     HaStatus pairs = FakePairs.pairs();
     source.status =
         Optional.of(

@@ -2,7 +2,6 @@ package io.ringdaemon.gossip.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.internal.Alerts;
 import io.ringdaemon.table.SimStore;
 import java.time.Duration;
 import java.util.HashSet;
@@ -66,7 +65,7 @@ final class StallStories {
 
   private List<String> alerts(String host) {
     return sim.node(host).member().alerts().stream()
-        .filter(it -> it.startsWith(Alerts.STALLS))
+        .filter(it -> it.contains("keep stalling"))
         .toList();
   }
 

@@ -156,7 +156,8 @@ final class NodeApi {
               ring ->
                   ring.alerts()
                       .forEach(
-                          alert -> text.append("ring %s: %s\n".formatted(ring.name(), alert))));
+                          alert ->
+                              text.append("ring %s: %s\n".formatted(ring.name(), alert.what()))));
       return Response.text(200, text.toString());
     }
     throw new HttpProblem(503, "Not ready: " + String.join("; ", reasons))

@@ -10,13 +10,15 @@ import io.ringdaemon.internal.ReadOnlyState;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.partition.PartitionState;
 import io.ringdaemon.ring.Instance;
-import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.Service;
 import io.ringdaemon.web.Snapshot;
+import io.ringdaemon.web.health.ProblemList;
 import io.ringdaemon.web.health.Replicas;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,9 +56,9 @@ final class RingMetrics implements MultiCollector {
     }
   }
 
-  private final DaemonState state;
+  private final Service state;
 
-  RingMetrics(DaemonState state) {
+  RingMetrics(Service state) {
     this.state = state;
   }
 
@@ -76,8 +78,9 @@ final class RingMetrics implements MultiCollector {
     gauges.add(
         "ring_daemon_node_alerts",
         "What the health page says is wrong with this node.",
-        node.alerts().size()
+        node.problems().size()
             + (int) snapshot.featureProblems().stream().filter(Finding::needsAttention).count());
+    problems(gauges, ProblemList.of(snapshot, state.gossip()));
     for (RingStatus status : snapshot.rings()) {
       members(gauges, status);
       leader(gauges, status);
@@ -95,6 +98,24 @@ final class RingMetrics implements MultiCollector {
                       peer.name()));
     }
     return gauges.snapshots();
+  }
+
+  private static void problems(Gauges gauges, ProblemList list) {
+    Map<Map.Entry<ProblemCode, Finding.Level>, Integer> counts = new LinkedHashMap<>();
+    counts.put(Map.entry(ProblemCode.HOST_DOWN, Finding.Level.ALARM), 0); // so that a sum exists
+    list.problems()
+        .map(ProblemList.Problem::finding)
+        .forEach(it -> counts.merge(Map.entry(it.code(), it.level()), 1, Integer::sum));
+    counts.forEach(
+        (kind, count) ->
+            gauges.add(
+                "ring_daemon_problems",
+                "Problems that status shows, by code and level.",
+                count,
+                "code",
+                kind.getKey().word(),
+                "level",
+                kind.getValue().apiWord()));
   }
 
   private static void partitions(Gauges gauges, PartitionRingStatus status) {

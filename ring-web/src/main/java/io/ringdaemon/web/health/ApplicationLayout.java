@@ -6,6 +6,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
+import io.ringdaemon.web.ProblemCode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ final class ApplicationLayout {
     if (places == ring.instanceCount()) {
       return Optional.of(
           new Finding(
+              ProblemCode.TOO_FEW_REPLICAS,
               Level.NOTICE,
               "",
               "Running with %s.".formatted(Wording.count(places, "instance", "instances")),
@@ -46,6 +48,7 @@ final class ApplicationLayout {
     String place = ring.options().hostsAreZones() ? "host" : "zone";
     return Optional.of(
         new Finding(
+            ProblemCode.TOO_FEW_REPLICAS,
             Level.WARNING,
             "too few " + place + "s",
             "Too few %ss for %d replicas: only %s."
@@ -72,6 +75,7 @@ final class ApplicationLayout {
         ? Optional.empty()
         : Optional.of(
             new Finding(
+                ProblemCode.SETTINGS_DIFFER,
                 Level.WARNING,
                 "settings differ",
                 "%s registered with other settings than the ring has."

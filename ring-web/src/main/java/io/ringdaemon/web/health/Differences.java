@@ -7,6 +7,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
+import io.ringdaemon.web.ProblemCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,7 @@ final class Differences {
     } else {
       findings.add(
           new Finding(
+              ProblemCode.SETTINGS_DIFFER,
               Level.WARNING,
               "hooks differ",
               "Job hooks that other hosts have are missing on %s.".formatted(names(lacking)),
@@ -93,6 +95,7 @@ final class Differences {
     if (!lacking.isEmpty() && lacking.size() < daemons.size()) {
       findings.add(
           new Finding(
+              ProblemCode.SETTINGS_DIFFER,
               Level.WARNING,
               "settings differ",
               "Other hosts have memberlist.join_through_store, but it is missing on %s."
@@ -136,7 +139,14 @@ final class Differences {
 
   private void notice(List<Instance> instances, String what, String action) {
     if (!instances.isEmpty()) {
-      findings.add(new Finding(Level.NOTICE, "", what.formatted(names(instances)), "", action));
+      findings.add(
+          new Finding(
+              ProblemCode.SETTINGS_DIFFER,
+              Level.NOTICE,
+              "",
+              what.formatted(names(instances)),
+              "",
+              action));
     }
   }
 

@@ -9,6 +9,7 @@ import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
+import io.ringdaemon.web.ProblemCode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -92,6 +93,7 @@ final class Layout {
     }
     boolean fails = lacksZonesForQuorum();
     add(
+        ProblemCode.TOO_FEW_REPLICAS,
         fails ? Level.WARNING : Level.NOTICE,
         fails ? "too few zones" : "",
         "Too few zones for %d replicas: only %s."
@@ -108,6 +110,7 @@ final class Layout {
     boolean defeatsZones =
         !tokensByZone.isEmpty() && zoneless.stream().anyMatch(one -> one.desc().ofRingDaemon());
     add(
+        ProblemCode.TOO_FEW_REPLICAS,
         defeatsZones ? Level.WARNING : Level.NOTICE,
         defeatsZones ? zoneless.size() + " without zone" : "",
         names(zoneless) + (zoneless.size() == 1 ? " has" : " have") + " no zone.",
@@ -126,6 +129,7 @@ final class Layout {
     if (largest.getValue() * replicas > ring.tokenCount()
         && largest.getValue() >= UNEVEN * smallest.getValue()) {
       add(
+          ProblemCode.UNEVEN_LAYOUT,
           Level.NOTICE,
           "",
           "Zones differ in size: %s has %,d tokens, and %s has %,d."
@@ -162,6 +166,7 @@ final class Layout {
             : "Set instance_addr and instance_port to where other hosts reach the application.";
     if (same.size() > 1) {
       add(
+          ProblemCode.UNEVEN_LAYOUT,
           Level.NOTICE,
           "",
           "%s have the same address, %s."
@@ -170,6 +175,7 @@ final class Layout {
           action);
     } else if (!local.isEmpty() && local.size() < up.size()) {
       add(
+          ProblemCode.UNEVEN_LAYOUT,
           Level.NOTICE,
           "",
           "Other hosts can't use the address of %s.".formatted(names(local)),
@@ -187,6 +193,7 @@ final class Layout {
     Instance most = Collections.max(owners, Comparator.comparingInt(Layout::tokens));
     if (tokens(most) > MAX_WEIGHT * tokens(fewest)) {
       add(
+          ProblemCode.UNEVEN_LAYOUT,
           Level.NOTICE,
           "",
           "%s has %s, but %s has %,d."
@@ -205,6 +212,7 @@ final class Layout {
       double expected = (double) tokens(one) / ring.tokenCount();
       if (shares[i] > UNEVEN * expected || shares[i] < (2 - UNEVEN) * expected) {
         add(
+            ProblemCode.UNEVEN_LAYOUT,
             Level.NOTICE,
             "",
             "%s owns %s of the keys, but its num_tokens suggests %s."
@@ -224,6 +232,7 @@ final class Layout {
     long own = 2L * options.replicationFactor() + (options.zoneAware() ? 1 : 0);
     if (announced.size() == 1 && announced.get(0) != own && !options.learnsTimeouts()) {
       add(
+          ProblemCode.SETTINGS_DIFFER,
           Level.NOTICE,
           "",
           "This node chooses replicas differently than the instances do.",
@@ -246,7 +255,8 @@ final class Layout {
     return Wording.names(instances.stream().map(Instance::id).toList());
   }
 
-  private void add(Level level, String tag, String what, String effect, String action) {
-    findings.add(new Finding(level, tag, what, effect, action));
+  private void add(
+      ProblemCode code, Level level, String tag, String what, String effect, String action) {
+    findings.add(new Finding(code, level, tag, what, effect, action));
   }
 }

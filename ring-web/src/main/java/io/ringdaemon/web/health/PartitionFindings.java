@@ -8,6 +8,7 @@ import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.Pairing;
 import io.ringdaemon.web.PartitionRingStatus;
+import io.ringdaemon.web.ProblemCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -35,6 +36,7 @@ public final class PartitionFindings {
   private List<Finding> all() {
     if (ring.partitions().isEmpty()) {
       add(
+          ProblemCode.INFO,
           Level.NOTICE,
           "",
           "This partition ring has no partitions yet.",
@@ -47,15 +49,22 @@ public final class PartitionFindings {
       pending();
       ownersOfNothing();
     }
-    for (String alert : status.alerts()) {
-      add(Level.ALARM, "store problem", Wording.stop(Wording.sentence(alert)), "", "");
-    }
+    findings.addAll(status.problems());
     status
         .keyHashDiffers()
-        .ifPresent(text -> add(Level.ALARM, "settings differ", Wording.sentence(text), "", ""));
+        .ifPresent(
+            text ->
+                add(
+                    ProblemCode.SETTINGS_DIFFER,
+                    Level.ALARM,
+                    "settings differ",
+                    Wording.sentence(text),
+                    "",
+                    ""));
     if (findings.isEmpty()) {
       long active = in(PartitionState.ACTIVE).size();
       add(
+          ProblemCode.INFO,
           Level.WELL,
           "",
           "Healthy.",
@@ -68,8 +77,9 @@ public final class PartitionFindings {
     return List.copyOf(findings);
   }
 
-  private void add(Level level, String tag, String what, String effect, String action) {
-    findings.add(new Finding(level, tag, what, effect, action));
+  private void add(
+      ProblemCode code, Level level, String tag, String what, String effect, String action) {
+    findings.add(new Finding(code, level, tag, what, effect, action));
   }
 
   private List<Integer> in(PartitionState state) {
@@ -90,6 +100,7 @@ public final class PartitionFindings {
     }
     if (!in(PartitionState.PENDING).isEmpty() && longPending().isEmpty()) {
       add(
+          ProblemCode.INFO,
           Level.NOTICE,
           "",
           "No partition is active yet.",
@@ -97,6 +108,7 @@ public final class PartitionFindings {
           "");
     } else {
       add(
+          ProblemCode.PARTITION_UNSERVED,
           Level.ALARM,
           "nothing active",
           "No partition is active.",
@@ -109,6 +121,7 @@ public final class PartitionFindings {
     String option = Wording.setDiscovered(status.name(), "ring=NAME");
     if (status.pairing() == Pairing.UNKNOWN) {
       add(
+          ProblemCode.RINGS_MISSING,
           status.unowned().isEmpty() ? Level.NOTICE : Level.ALARM,
           status.unowned().isEmpty() ? "" : "owners unknown",
           "The ring of the partitions' owners wasn't found.",
@@ -117,6 +130,7 @@ public final class PartitionFindings {
               + option);
     } else if (status.pairing() == Pairing.GUESSED) {
       add(
+          ProblemCode.INFO,
           Level.NOTICE,
           "",
           "The owners are assumed to be in the ring %s.".formatted(status.instances().name()),
@@ -131,6 +145,7 @@ public final class PartitionFindings {
       Map<Integer, Double> shares = ring.shares();
       double share = unowned.stream().mapToDouble(one -> shares.getOrDefault(one, 0.0)).sum();
       add(
+          ProblemCode.PARTITION_UNSERVED,
           Level.ALARM,
           unowned.size() + " unowned",
           names(unowned) + (unowned.size() == 1 ? " has" : " have") + " no healthy owner.",
@@ -156,6 +171,7 @@ public final class PartitionFindings {
     List<Integer> waiting = longPending();
     if (!waiting.isEmpty()) {
       add(
+          ProblemCode.PARTITION_UNSERVED,
           Level.WARNING,
           waiting.size() + " pending",
           names(waiting) + (waiting.size() == 1 ? " isn't" : " aren't") + " active yet.",
@@ -168,6 +184,7 @@ public final class PartitionFindings {
     List<OwnerDesc> owners = ring.ownersOfNothing();
     if (!owners.isEmpty()) {
       add(
+          ProblemCode.PARTITION_UNSERVED,
           Level.WARNING,
           "",
           "%s %s a partition that doesn't exist."

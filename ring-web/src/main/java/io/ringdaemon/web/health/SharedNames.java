@@ -1,6 +1,7 @@
 package io.ringdaemon.web.health;
 
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ public final class SharedNames {
         ? Optional.empty()
         : Optional.of(
             Finding.notice(
+                ProblemCode.NAME_CONFLICT,
                 "Several accounts use the %s: %s.".formatted(subject, Wording.names(known)),
                 "If they belong to different applications, these take each other's work.",
                 "In that case give each its own name, and limit the accounts: see docs/security.md, \"Share a cluster\"."));

@@ -89,7 +89,7 @@ public record FeaturePage(
   /** The problems of a feature, or the sentence {@code well} if it has none. */
   public static List<Finding> problemsOr(Feature.Summary feature, String well) {
     return feature.problems().isEmpty()
-        ? List.of(new Finding(Finding.Level.WELL, "", well, "", ""))
+        ? List.of(Finding.banner(Finding.Level.WELL, "", well, "", ""))
         : feature.problems();
   }
 
@@ -101,7 +101,7 @@ public record FeaturePage(
           all.removeIf(it -> it.level() == Finding.Level.WELL);
           all.add(
               0,
-              new Finding(
+              Finding.banner(
                   Finding.Level.WARNING,
                   "old copy",
                   text,

@@ -5,27 +5,19 @@ import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.GossipStatus;
-import io.ringdaemon.web.MemberStatus;
-import io.ringdaemon.web.NodeStatus;
-import io.ringdaemon.web.PartitionRingStatus;
-import io.ringdaemon.web.RingStatus;
-import io.ringdaemon.web.health.PartitionFindings;
+import io.ringdaemon.web.health.ProblemList;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** All problems that this node knows of, with effect and remedy, and what it found healthy. */
 public record HealthPage(
     Frame frame, Finding worst, List<Problem> consequences, int wrong, List<Part> parts) {
-  /** Seconds that changes may take to arrive before that counts as a problem. */
-  private static final double SLOW_GOSSIP = 2;
-
   private static final String RINGS = "Rings";
   private static final String MEMBERS = "Members";
 
@@ -49,9 +41,10 @@ public record HealthPage(
   }
 
   static HealthPage of(PageData data, Optional<GossipStatus> gossip) {
-    List<Part> parts = parts(data, gossip);
-    List<Problem> problems = problems(data, parts);
-    Outage outage = Outage.of(data);
+    ProblemList list = data.problems(gossip);
+    List<Part> parts = list.parts().stream().map(it -> shown(it, data, gossip)).toList();
+    List<Problem> problems = problems(data, gossip, list);
+    Outage outage = Outage.of(data, list);
     return new HealthPage(
         Frame.of(data, "/health", "Health", alarm(problems)),
         problems.isEmpty() ? well("No problems found.") : named(problems.get(0)),
@@ -69,42 +62,54 @@ public record HealthPage(
             .toList());
   }
 
-  static List<Part> parts(PageData data, Optional<GossipStatus> gossip) {
-    List<Part> parts = new ArrayList<>();
-    parts.add(new Part("This node", "/", node(data.node())));
-    for (RingStatus status : data.rings()) {
-      parts.add(
-          new Part(
-              RINGS,
-              "Ring " + Wording.shown(status.name()),
-              Paths.ring(status.name()),
-              data.verdict(status).aboutRing()));
-    }
-    for (PartitionRingStatus status : data.partitionRings()) {
-      parts.add(
-          new Part(
-              RINGS,
-              "Partition ring " + Wording.shown(status.name()),
-              Paths.partitionRing(status.name()),
-              PartitionFindings.of(status)));
-    }
-    data.snapshot().features().stream()
-        .filter(feature -> !feature.problems().isEmpty())
-        .forEach(
-            feature -> parts.add(new Part(feature.title(), feature.path(), feature.problems())));
-    parts.add(new Part(MEMBERS, "/memberlist", members(data)));
-    gossip.ifPresent(status -> parts.add(new Part("Gossip", "/memberlist", gossip(status))));
-    return parts;
+  /**
+   * Where the list has nothing about the node, the members or gossip, the page says what is well.
+   */
+  private static Part shown(ProblemList.Part part, PageData data, Optional<GossipStatus> gossip) {
+    String name = Wording.shown(part.name());
+    List<Finding> found = part.findings();
+    return switch (part.source()) {
+      case NODE -> {
+        String age = When.of(data.node().started(), data.now()).age();
+        yield new Part("This node", "/", orWell(found, Optional.of("Ready. Up for " + age + ".")));
+      }
+      case RING -> new Part(RINGS, "Ring " + name, Paths.ring(part.name()), found);
+      case PARTITION_RING ->
+          new Part(RINGS, "Partition ring " + name, Paths.partitionRing(part.name()), found);
+      case FEATURE -> new Part(part.name(), part.path(), found);
+      case MEMBERS -> new Part(MEMBERS, "/memberlist", orWell(found, members(data)));
+      case GOSSIP ->
+          new Part("Gossip", "/memberlist", orWell(found, gossip.map(HealthPage::delay)));
+    };
+  }
+
+  private static List<Finding> orWell(List<Finding> found, Optional<String> text) {
+    return found.isEmpty() ? text.map(HealthPage::well).stream().toList() : found;
+  }
+
+  /** Empty if a ring reports a member. */
+  private static Optional<String> members(PageData data) {
+    return data.members().isEmpty()
+        ? Optional.of("No ring on this node uses gossip.")
+        : Optional.of(MembersPage.verdict(MembersPage.rows(data), Level.NOTICE))
+            .filter(it -> it.level() == Level.WELL)
+            .map(Finding::what);
+  }
+
+  private static String delay(GossipStatus gossip) {
+    return gossip.delays() == 0
+        ? "No recent changes from other nodes."
+        : GossipBox.of(gossip, Instant.EPOCH).delay();
   }
 
   /** The warnings and worse. Hosts that are down come first, as one problem; then the worst. */
-  static List<Problem> problems(PageData data, List<Part> parts) {
-    Outage outage = Outage.of(data);
+  static List<Problem> problems(PageData data, Optional<GossipStatus> gossip, ProblemList list) {
+    Outage outage = Outage.of(data, list);
     List<Problem> problems = new ArrayList<>();
     List<Problem> consequences = new ArrayList<>();
-    parts.stream()
-        .flatMap(HealthPage::each)
-        .filter(problem -> problem.finding.level().compareTo(Level.WARNING) >= 0)
+    list.parts().stream()
+        .flatMap(part -> each(shown(part, data, gossip)))
+        .filter(problem -> problem.finding.isWarning())
         .sorted(Comparator.comparing((Problem problem) -> problem.finding.level()).reversed())
         .forEach(it -> (outage.explains(it.finding) ? consequences : problems).add(it));
     if (outage.hosts().isEmpty()) {
@@ -127,7 +132,7 @@ public record HealthPage(
         "%s at %s.".formatted(Wording.sentence(takeover.text()), When.at(takeover.at(), now));
     return new Problem(
         new Part(area, takeover.name(), takeover.href(), List.of()),
-        new Finding(Level.NOTICE, "", what, "", ""),
+        Finding.banner(Level.NOTICE, "", what, "", ""),
         List.of());
   }
 
@@ -142,78 +147,11 @@ public record HealthPage(
   private static Finding named(Problem problem) {
     Finding finding = problem.finding;
     String what = problem.part.name + ": " + finding.what();
-    return new Finding(finding.level(), "", what, finding.effect(), finding.action());
+    return new Finding(
+        finding.code(), finding.level(), "", what, finding.effect(), finding.action());
   }
 
   private static Finding well(String what) {
-    return new Finding(Level.WELL, "", what, "", "");
-  }
-
-  private static List<Finding> node(NodeStatus node) {
-    List<Finding> findings = new ArrayList<>();
-    for (String alert : node.alerts()) {
-      findings.add(new Finding(Level.ALARM, "", Wording.stop(Wording.sentence(alert)), "", ""));
-    }
-    for (String reason : node.notReadyBesideAlerts()) {
-      findings.add(
-          new Finding(
-              Level.WARNING,
-              "",
-              "Not ready: " + Wording.stop(Wording.sentence(reason)),
-              "/ready returns 503, so load balancers and orchestrators are waiting for this node.",
-              "After a start this clears within seconds. Otherwise, fix the cause above."));
-    }
-    if (findings.isEmpty()) {
-      findings.add(well("Ready. Up for " + When.of(node.started(), node.now()).age() + "."));
-    }
-    return findings;
-  }
-
-  private static List<Finding> members(PageData data) {
-    List<MemberRow> members = MembersPage.rows(data);
-    List<Finding> findings = new ArrayList<>();
-    if (members.isEmpty()) {
-      findings.add(well("No ring on this node uses gossip."));
-      return findings;
-    }
-    findings.add(
-        MembersPage.verdict(members)
-            .about(
-                data.members().stream()
-                    .filter(member -> member.state().equals("dead"))
-                    .map(MemberStatus::name)
-                    .toList()));
-    for (MemberRow member : members) {
-      for (String other : member.disagreements()) {
-        findings.add(
-            new Finding(
-                Level.WARNING,
-                "",
-                "Gossip lists %s as %s, but %s.".formatted(member.name(), member.state(), other),
-                "That's normal for a few seconds after a change.",
-                "If it lasts, check that daemon's log and clock."));
-      }
-    }
-    return findings;
-  }
-
-  private static List<Finding> gossip(GossipStatus gossip) {
-    if (gossip.delays() == 0) {
-      return List.of(well("No recent changes from other nodes."));
-    }
-    Optional<Finding> slow =
-        gossip.delayP99() <= SLOW_GOSSIP
-            ? Optional.empty()
-            : Optional.of(
-                new Finding(
-                    Level.WARNING,
-                    "",
-                    String.format(
-                        Locale.ROOT,
-                        "Gossip is slow: 1%% of changes took more than %.1f s to arrive.",
-                        gossip.delayP99()),
-                    "This node notices changes and failures late.",
-                    "Look for an overloaded node or link on the Members page."));
-    return List.of(slow.orElseGet(() -> well(GossipBox.of(gossip, Instant.EPOCH).delay())));
+    return Finding.banner(Level.WELL, "", what, "", "");
   }
 }

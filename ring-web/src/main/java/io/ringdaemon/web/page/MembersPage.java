@@ -1,15 +1,14 @@
 package io.ringdaemon.web.page;
 
-import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.KeyStatus;
-import io.ringdaemon.web.MemberStatus;
-import io.ringdaemon.web.RingStatus;
-import io.ringdaemon.web.health.Status;
+import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.health.MemberFindings;
+import io.ringdaemon.web.health.ProblemList;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,7 +40,16 @@ public record MembersPage(
 
   static MembersPage of(PageData data, List<KeyStatus> keys, Optional<GossipStatus> gossip) {
     List<MemberRow> members = rows(data);
-    Finding verdict = verdict(members);
+    Finding.Level harm =
+        data.problems(gossip)
+            .problems()
+            .map(ProblemList.Problem::finding)
+            .filter(
+                it -> it.code() == ProblemCode.HOST_DOWN || it.code() == ProblemCode.HOST_SUSPECT)
+            .map(Finding::level)
+            .max(Comparator.naturalOrder())
+            .orElse(Finding.Level.NOTICE);
+    Finding verdict = verdict(members, harm);
     return new MembersPage(
         Frame.of(data, "/memberlist", "Members", verdict.tag()),
         verdict,
@@ -73,57 +81,34 @@ public record MembersPage(
                     member,
                     data.now(),
                     Paths.onNode(data.members(), member.name(), "/memberlist"),
-                    disagreements(member, data.rings())))
+                    MemberFindings.disagreements(member, data.rings())))
         .toList();
   }
 
-  /** Rings that list the instances of a node differently than gossip sees the node. */
-  private static List<String> disagreements(MemberStatus member, List<RingStatus> rings) {
-    List<String> found = new ArrayList<>();
-    boolean alive = member.state().equals("alive");
-    for (RingStatus status : rings) {
-      for (Instance one : status.ring().instances()) {
-        boolean its =
-            one.desc().origin().node().name().equals(member.name())
-                && one.desc().origin().node().life() == member.life().toEpochMilli();
-        if (its
-            && alive == (Status.of(one) == Status.DOWN)
-            && !member.state().equals("suspect")
-            && !one.health().restarting()) {
-          found.add(
-              "ring “%s” lists %s as %s"
-                  .formatted(
-                      Wording.shown(status.name()),
-                      Wording.shown(one.id()),
-                      Status.of(one).word()));
-        }
-      }
-    }
-    return found;
-  }
-
-  static Finding verdict(List<MemberRow> members) {
+  /** {@code harm}: the level at which the list of problems has members that don't answer. */
+  static Finding verdict(List<MemberRow> members, Finding.Level harm) {
+    boolean warns = harm != Finding.Level.NOTICE;
     List<String> down = named(members, "down");
     List<String> suspect = named(members, "suspect");
     int up = named(members, "up").size();
     if (!down.isEmpty()) {
-      return new Finding(
-          Finding.Level.ALARM,
-          down.size() + " down",
+      return Finding.banner(
+          harm,
+          warns ? down.size() + " down" : "",
           Wording.names(down) + (down.size() == 1 ? " is down." : " are down."),
           up == 1 ? "Only this node is up." : up + " members are up.",
           "");
     }
     if (!suspect.isEmpty()) {
       boolean single = suspect.size() == 1;
-      return new Finding(
-          Finding.Level.WARNING,
-          suspect.size() + " suspect",
+      return Finding.banner(
+          harm,
+          warns ? suspect.size() + " suspect" : "",
           Wording.names(suspect) + (single ? " isn't answering." : " aren't answering."),
           (single ? "It" : "They") + " will recover or be marked as down within seconds.",
           "");
     }
-    return new Finding(
+    return Finding.banner(
         Finding.Level.WELL,
         "",
         up == 1 ? "This is the only node so far." : "All " + up + " members are up.",

@@ -4,6 +4,8 @@ import io.ringdaemon.web.Card;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.MemberStatus;
+import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.health.ProblemList;
 import io.ringdaemon.web.health.Status;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
@@ -25,7 +27,7 @@ record Outage(Map<String, Instant> hosts) {
   /** How much later than the leader this node may notice that a host is down. */
   private static final Duration DETECTION = Duration.ofMinutes(2);
 
-  static Outage of(PageData data) {
+  static Outage of(PageData data, ProblemList list) {
     Map<String, Instant> hosts = new TreeMap<>();
     // Gossip doesn't list a node that died before this one started, but rings have its last
     // heartbeat.
@@ -45,6 +47,7 @@ record Outage(Map<String, Instant> hosts) {
       }
     }
     data.members().stream().filter(MemberStatus::up).forEach(it -> hosts.remove(it.name()));
+    hosts.keySet().retainAll(list.downHosts());
     return new Outage(hosts);
   }
 
@@ -61,6 +64,7 @@ record Outage(Map<String, Instant> hosts) {
   Finding finding(Instant now) {
     boolean single = hosts.size() == 1;
     return new Finding(
+        ProblemCode.HOST_DOWN,
         Level.ALARM,
         hosts.size() + " down",
         Wording.names(List.copyOf(hosts.keySet())) + (single ? " is down." : " are down."),

@@ -1,10 +1,12 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Snapshot;
+import io.ringdaemon.web.health.ProblemList;
 import io.ringdaemon.web.health.Verdict;
 import io.ringdaemon.web.http.Request;
 import java.time.Instant;
@@ -12,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * What a page shows: a snapshot, and what is wrong with each of its rings.
@@ -59,6 +62,10 @@ record PageData(
 
   List<MemberStatus> members() {
     return snapshot.members();
+  }
+
+  ProblemList problems(Optional<GossipStatus> gossip) {
+    return ProblemList.of(snapshot, gossip, this::verdict);
   }
 
   Verdict verdict(RingStatus ring) {

@@ -51,15 +51,15 @@ final class PageStream implements EventStream {
   static String mark(Snapshot snapshot) {
     StringBuilder all = new StringBuilder();
     for (RingStatus status : snapshot.rings()) {
-      all.append(status.index()).append(status.alerts()).append(' ');
+      all.append(status.index()).append(status.problems()).append(' ');
     }
     for (PartitionRingStatus status : snapshot.partitionRings()) {
-      all.append(status.index()).append(status.alerts()).append(' ');
+      all.append(status.index()).append(status.problems()).append(' ');
     }
     for (MemberStatus member : snapshot.members()) {
       all.append(member.name()).append(member.life()).append(member.state()).append(' ');
     }
-    all.append(snapshot.node().notReady()).append(snapshot.node().alerts());
+    all.append(snapshot.node().notReady()).append(snapshot.node().problems());
     snapshot.featureProblems().forEach(problem -> all.append(problem.tag()));
     return Integer.toHexString(all.toString().hashCode());
   }

@@ -354,7 +354,8 @@ final class ShapesTest {
     assertThat(site.get("/api/v1/health").body())
         .doesNotStartWith("{\"status\":\"healthy\"")
         .contains("\"node\":{\"name\":\"ring-1\",\"status\":\"warning\",")
-        .contains("\"what\":\"Not ready: a is JOINING\",\"effect\":null,\"action\":null")
+        .contains(
+            "{\"code\":\"not_ready\",\"level\":\"warning\",\"subject\":\"ring-1\",\"what\":\"Not ready: a is JOINING.\",")
         .contains("{\"ring\":\"default\",\"status\":\"" + status(0) + "\",");
     assertThat(status(0)).isNotEqualTo("healthy");
 
@@ -362,7 +363,7 @@ final class ShapesTest {
     service.notReady.add("disk full");
     service.alerts.add("disk full");
     assertThat(site.get("/api/v1/health").body())
-        .contains("\"what\":\"disk full\"")
+        .contains("\"what\":\"disk full.\"")
         .doesNotContain("Not ready: disk full");
   }
 

@@ -96,7 +96,7 @@ final class SharedAnswersTest {
         now.gossipKey(),
         now.lastContact(),
         now.events(),
-        now.alerts(),
+        now.problems(),
         now.own());
   }
 

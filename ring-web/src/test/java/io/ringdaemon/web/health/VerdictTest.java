@@ -64,7 +64,7 @@ final class VerdictTest {
   @Test
   void aStoreThatFailsComesFirstAndNoRestartIsAdvisedForMissingHeartbeats() {
     FakeService service = new FakeService();
-    service.own = new RingStatus.OwnFailures(List.of(), "", true);
+    service.own = new RingStatus.OwnFailures("", true);
     Ring ring = Views.ring(HEALTHY + "::heartbeat");
     Verdict verdict = of(service.put(ring, Optional.empty(), List.of(), "etcd is full"));
 
@@ -73,15 +73,6 @@ final class VerdictTest {
         .contains("Repair the store")
         .doesNotContain("Restart");
     assertThat(verdict.others().get(0).forget()).isEmpty();
-  }
-
-  @Test
-  void aFailedHookIsReported() {
-    FakeService service = new FakeService();
-    service.own = new RingStatus.OwnFailures(List.of("take-address: failed in 0.02 s"), "", false);
-
-    assertThat(of(service.with(Views.ring(HEALTHY), "a")).first().effect())
-        .contains("take-address");
   }
 
   @Test
@@ -276,15 +267,5 @@ final class VerdictTest {
     Ring empty = Views.ring("");
 
     assertThat(of(new FakeService().with(empty, "")).first().level()).isEqualTo(Level.NOTICE);
-  }
-
-  @Test
-  void adviceIsOnlyAWarning() {
-    FakeService service = new FakeService();
-    service.put(Views.ring(HEALTHY), Optional.empty(), List.of(), "Leaders stepped down 3 times");
-
-    assertThat(of(service).findings())
-        .extracting(Finding::level)
-        .containsExactly(Finding.Level.WARNING);
   }
 }

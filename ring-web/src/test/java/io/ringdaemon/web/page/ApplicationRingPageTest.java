@@ -47,9 +47,10 @@ final class ApplicationRingPageTest {
   @Test
   void replicasThatShareOneHostAreAWarning() {
     assertThat(site(2, "a@ring-1 b@ring-1").get("/api/v1/health").body())
-        .contains("\"level\":\"warning\",\"what\":\"Too few hosts for 2 replicas: only ring-1.");
+        .contains(
+            "\"level\":\"warning\",\"subject\":\"cache\",\"what\":\"Too few hosts for 2 replicas: only ring-1.");
     assertThat(site(2, "a@ring-1").get("/api/v1/health").body())
-        .contains("\"level\":\"notice\",\"what\":\"Running with 1 instance.");
+        .contains("\"level\":\"notice\",\"subject\":\"cache\",\"what\":\"Running with 1 instance.");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.web.RingStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.election.Majority.VoterStatus;
@@ -14,6 +15,7 @@ import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.MemberStatus;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.Views;
 import io.ringdaemon.web.http.Router;
@@ -74,7 +76,8 @@ final class OutageTest {
   }
 
   private static Finding warning(String what, String... hosts) {
-    return new Finding(Finding.Level.WARNING, "bad", what, "", "").about(List.of(hosts));
+    return new Finding(ProblemCode.POOL_UNASSIGNED, Finding.Level.WARNING, "bad", what, "", "")
+        .about(List.of(hosts));
   }
 
   private static Card.Takeover takeover(String text, String host, Duration age) {
@@ -94,8 +97,8 @@ final class OutageTest {
       member("c", "dead");
     }
     String address = ring("default").instance("c").orElseThrow().address();
-    service.votersByAlert = Map.of("No vote", new VoterStatus(address, known ? "c" : "", "silent"));
-    service.put(ring("default"), Optional.empty(), List.of(), "No vote", "The store of c is full");
+    service.ringProblems = List.of(new Finding(ProblemCode.VOTER_MISSING, Finding.Level.ALARM, "alert", "No vote.", "", "").about(List.of(RingStatus.hostOf(new VoterStatus(address, known ? "c" : "", "silent"), ring("default")))));
+    service.put(ring("default"), Optional.empty(), List.of(), "The store of c is full");
     service.with(ring("web"));
     feature(
         List.of(warning("Lost on c.", "c"), warning("Lost on b and c.", "b", "c")),

@@ -238,7 +238,7 @@ final class PagesTest {
     Site site = site("a:ACTIVE:1 b:ACTIVE:2 c:ACTIVE:3");
     assertThat(site.page("/").body()).doesNotContain("problem");
 
-    site.service.gossip = Optional.of(new GossipStatus(9, 1, 5, 0, "", List.of()));
+    site.service.gossip = Optional.of(new GossipStatus(9, 1, 15, 0, "", List.of()));
     assertThat(site.page("/").body())
         .contains("<title>(1 problem)", "verdict warning", "Gossip is slow");
     site.service.alerts.add("the disk is full");

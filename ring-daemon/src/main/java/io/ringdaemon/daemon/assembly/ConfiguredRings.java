@@ -1,0 +1,111 @@
+package io.ringdaemon.daemon.assembly;
+
+import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.PartitionRingConfig;
+import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.runtime.PartitionRuntime;
+import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.daemon.runtime.RingStore;
+import io.ringdaemon.daemon.runtime.Stores;
+import io.ringdaemon.daemon.runtime.Voters;
+import io.ringdaemon.gossip.mesh.Peer;
+import io.ringdaemon.member.RingMember;
+import io.ringdaemon.vote.VoteStore;
+import java.lang.System.Logger.Level;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Opens the stores of the rings that the configuration names, and later creates these rings. */
+final class ConfiguredRings {
+  private static final System.Logger LOG = System.getLogger("io.ringdaemon");
+
+  private final Map<String, RingStore> places = new LinkedHashMap<>();
+  private final Map<String, RingStore> partitionPlaces = new LinkedHashMap<>();
+
+  ConfiguredRings(DaemonConfig config, Stores stores) {
+    config
+        .rings()
+        .forEach(
+            (name, ring) ->
+                places.put(name, stores.open(name, ring.storeKey(name), ring.kvstore())));
+    config
+        .partitionRings()
+        .forEach(
+            (name, ring) ->
+                partitionPlaces.put(name, stores.open(name, ring.storeKey(name), ring.kvstore())));
+  }
+
+  /** Without those of partition rings. */
+  Collection<RingStore> stores() {
+    return places.values();
+  }
+
+  /** Reads the saved votes, so it blocks. The rings aren't started yet. */
+  Map<String, RingRuntime> createRings(NodeContext node) {
+    Map<String, VoteStore.Saved> votes = new HashMap<>();
+    places.keySet().forEach(name -> Voters.saved(node, name).ifPresent(it -> votes.put(name, it)));
+    return node.create(() -> rings(node, votes));
+  }
+
+  /** On the loop. */
+  private Map<String, RingRuntime> rings(NodeContext node, Map<String, VoteStore.Saved> votes) {
+    Map<String, RingRuntime> rings = new LinkedHashMap<>();
+    places.forEach(
+        (name, place) ->
+            rings.put(
+                name,
+                new RingRuntime(
+                    node,
+                    place,
+                    Objects.requireNonNull(node.config().rings().get(name)),
+                    false,
+                    Optional.ofNullable(votes.get(name)))));
+    List<RingMember> members = rings.values().stream().map(RingRuntime::member).toList();
+    node.gossip()
+        .ifPresent(
+            it -> {
+              it.store().listenToPeers(ConfiguredRings::log);
+              it.store().listenToLiveness(peer -> members.forEach(ring -> ring.refresh(peer)));
+              it.store()
+                  .listenToReturns(
+                      back ->
+                          members.forEach(
+                              ring -> ring.removedAgain(back.key(), back.id(), back.peer())));
+              ForgottenPeers forgotten =
+                  new ForgottenPeers(node.world().loop(), it.mesh(), members);
+              members.forEach(ring -> ring.listen(forgotten::forgetSoon));
+            });
+
+    return rings;
+  }
+
+  /** On the loop. */
+  Map<String, PartitionRuntime> startPartitionRings(
+      NodeContext node, Map<String, RingRuntime> rings) {
+    Map<String, PartitionRuntime> partitionRings = new LinkedHashMap<>();
+    partitionPlaces.forEach(
+        (name, place) -> {
+          PartitionRingConfig options =
+              Objects.requireNonNull(node.config().partitionRings().get(name));
+          RingMember instances = Objects.requireNonNull(rings.get(options.ring())).member();
+          partitionRings.put(name, new PartitionRuntime(node, place, options, instances));
+        });
+    partitionRings.values().forEach(ring -> ring.member().start());
+    return partitionRings;
+  }
+
+  private static void log(Peer peer) {
+    LOG.log(
+        Level.INFO,
+        "peer name={0} address={1} state={2}",
+        peer.id().name(),
+        peer.address(),
+        peer.state().name().toLowerCase(Locale.ROOT));
+  }
+}

@@ -1,0 +1,185 @@
+package io.ringdaemon.daemon.hooks;
+
+import io.ringdaemon.daemon.config.HookConfig;
+import io.ringdaemon.daemon.local.TaskFailures;
+import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.time.PeriodicTask;
+import io.ringdaemon.time.World;
+import io.ringdaemon.time.internal.Backoff;
+import io.ringdaemon.web.DaemonState;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.NodeStatus;
+import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.Service;
+import io.ringdaemon.web.Snapshot;
+import io.ringdaemon.web.health.ProblemList;
+import io.ringdaemon.web.http.Router;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+
+/**
+ * Runs the hooks of {@code on_problem}. Every two seconds it reads the list of problems, and asks
+ * each hook's {@link ProblemTracker} for a message. A hook that fails is tried again after growing
+ * pauses, and is a problem itself until then.
+ *
+ * <p><b>Not guaranteed:</b> a message about the end of a problem. Only the daemon that has
+ * announced a problem knows that, and it forgets it when it stops.
+ *
+ * <p><b>Threading:</b> one round at a time, off the loop. Each hook runs in a thread of its own, so
+ * one that hangs delays no other. Without hooks there is no thread.
+ */
+public final class ProblemHooks implements Feature {
+  private static final System.Logger LOG = System.getLogger("io.ringdaemon");
+  private static final String OPTION = "on_problem";
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(30);
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
+
+  private final World world;
+  private final Metrics metrics;
+  private final Supplier<List<HookConfig>> configured;
+  private final String url;
+  private final Map<HookConfig, Receiver> receivers = new ConcurrentHashMap<>();
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(
+          task -> {
+            Thread made = new Thread(task, "hooks-of-problems");
+            made.setDaemon(true);
+            return made;
+          });
+  private CompletableFuture<Void> round = CompletableFuture.completedFuture(null); // of the loop
+
+  /**
+   * Any thread.
+   *
+   * @param configured a reload may change them
+   * @param url of this daemon's pages, for the links to runbooks
+   */
+  public ProblemHooks(
+      World world, Metrics metrics, Supplier<List<HookConfig>> configured, String url) {
+    this.world = world;
+    this.metrics = metrics;
+    this.configured = configured;
+    this.url = url;
+  }
+
+  /** On the loop. The timer ends with it. */
+  public void watch(Service daemon) {
+    Runnable check =
+        TaskFailures.OFF_THE_LOOP.guarded("the hooks of on_problem", () -> check(daemon));
+    var unused =
+        PeriodicTask.start(
+            world,
+            INTERVAL,
+            0,
+            () -> {
+              boolean hasHooks = !configured.get().isEmpty() || !receivers.isEmpty();
+              if (hasHooks && round.isDone() && !threads.isShutdown()) {
+                round = CompletableFuture.runAsync(check, threads);
+              }
+            });
+  }
+
+  private void check(Service daemon) {
+    List<HookConfig> hooks = configured.get();
+    receivers.keySet().retainAll(hooks);
+    hooks.forEach(hook -> receivers.computeIfAbsent(hook, Receiver::new));
+    Snapshot now = daemon.snapshot();
+    Collection<ProblemReport> present = ProblemReport.of(now, ProblemList.of(now, daemon.gossip()));
+    receivers.values().forEach(receiver -> receiver.update(present, now.node()));
+  }
+
+  /** One hook, and what it has been told. Its thread and the rounds take turns by its lock. */
+  private final class Receiver {
+    private final HookConfig hook;
+    private final ProblemTracker tracker = new ProblemTracker();
+    private final Backoff pauses = new Backoff(new SplittableRandom(), FIRST_PAUSE, MAX_PAUSE);
+    private boolean isRunning;
+    private long notBefore = world.nanoTime();
+    private volatile Optional<String> failure = Optional.empty(); // of the latest run
+
+    Receiver(HookConfig hook) {
+      this.hook = hook;
+    }
+
+    synchronized void update(Collection<ProblemReport> present, NodeStatus node) {
+      tracker.update(present, INTERVAL);
+      if (!isRunning && world.nanoTime() - notBefore >= 0) {
+        Optional<ProblemTracker.Message> message = tracker.next();
+        isRunning = message.isPresent();
+        message.ifPresent(it -> threads.execute(() -> deliver(it, node)));
+      }
+    }
+
+    private void deliver(ProblemTracker.Message message, NodeStatus node) {
+      Result result = new Result(Result.Kind.FAILED, "internal error, see the log");
+      try {
+        ProblemEvent event = ProblemEvent.of(message, node, url);
+        long began = world.nanoTime();
+        result = HookRun.run(hook, event.environment(), event.body(), world.clock());
+        Hooks.count(metrics, "", OPTION, result, world.nanoTime() - began);
+        LOG.log(
+            result.ok() ? Level.INFO : Level.WARNING,
+            "{0}, for: {1}",
+            result.line(OPTION, hook),
+            event.body().path("text").asString());
+      } finally {
+        onResult(message, result);
+      }
+    }
+
+    private synchronized void onResult(ProblemTracker.Message message, Result result) {
+      isRunning = false;
+      if (result.ok()) {
+        tracker.onDelivered(message);
+        pauses.reset();
+        failure = Optional.empty();
+      } else {
+        notBefore = world.nanoTime() + pauses.next().toNanos();
+        failure = Optional.of(result.line(OPTION, hook));
+      }
+    }
+  }
+
+  @Override
+  public Optional<Summary> summary() {
+    List<Finding> failures =
+        receivers.values().stream()
+            .flatMap(it -> it.failure.stream())
+            .sorted()
+            .map(
+                line ->
+                    new Finding(
+                        ProblemCode.HOOK_FAILED,
+                        Finding.Level.WARNING,
+                        "hook failed",
+                        "A hook has failed: " + line + ".",
+                        "Its receiver isn't told of problems.",
+                        "Repair the receiver, or correct the hook and reload. The daemon keeps trying."))
+            .toList();
+    return failures.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Summary("Reports of problems", "/docs/problems.md", failures));
+  }
+
+  @Override
+  public void routes(Router router, DaemonState state) {}
+
+  /** On the loop, so that no round begins after it. */
+  @Override
+  public CompletionStage<Void> stop() {
+    return CompletableFuture.runAsync(threads::shutdownNow, world.loop());
+  }
+}

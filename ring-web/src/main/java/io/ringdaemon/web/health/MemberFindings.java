@@ -1,0 +1,136 @@
+package io.ringdaemon.web.health;
+
+import io.ringdaemon.ring.Instance;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.Finding.Level;
+import io.ringdaemon.web.MemberStatus;
+import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.Snapshot;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What gossip knows of other nodes, and no ring reports already. */
+public final class MemberFindings {
+  private final Snapshot now;
+  private final Set<String> reported = new HashSet<>(); // as down or suspect, by a ring
+  private final List<String> dead;
+
+  MemberFindings(Snapshot now, Stream<Finding> ofRings) {
+    this.now = now;
+    ofRings
+        .filter(it -> it.code() == ProblemCode.HOST_DOWN || it.code() == ProblemCode.HOST_SUSPECT)
+        .forEach(it -> reported.addAll(it.hosts()));
+    Set<String> up = new HashSet<>(named("alive"));
+    up.addAll(named("suspect"));
+    this.dead = named("dead").stream().filter(it -> !up.contains(it)).toList();
+  }
+
+  private List<String> named(String state) {
+    return now.members().stream()
+        .filter(it -> it.state().equals(state))
+        .map(MemberStatus::name)
+        .distinct()
+        .toList();
+  }
+
+  /** A node whose peers are all down can't reach its seeds either. */
+  Finding withCause(Finding own) {
+    boolean isAlone = now.members().stream().noneMatch(it -> it.up() && !it.self());
+    return own.code() == ProblemCode.GOSSIP_FAILING && isAlone ? own.about(dead) : own;
+  }
+
+  List<Finding> findings() {
+    List<Finding> findings = new ArrayList<>();
+    Map<Boolean, List<String>> down =
+        dead.stream()
+            .filter(it -> !reported.contains(it))
+            .collect(Collectors.partitioningBy(this::hasInstanceOrVote));
+    down.forEach(
+        (isNeeded, names) -> {
+          if (!names.isEmpty()) {
+            findings.add(0, down(names, isNeeded));
+          }
+        });
+    List<String> suspects = named("suspect").stream().filter(it -> !reported.contains(it)).toList();
+    if (!suspects.isEmpty()) {
+      findings.add(
+          Finding.notice(
+              ProblemCode.HOST_SUSPECT,
+              Wording.names(suspects)
+                  + (suspects.size() == 1 ? " isn't answering." : " aren't answering."),
+              "Gossip decides within seconds whether that is a failure.",
+              ""));
+    }
+    for (MemberStatus member : now.members()) {
+      // A member that a ring still shows as running has a finding above.
+      for (String other : member.up() ? disagreements(member, now.rings()) : List.<String>of()) {
+        findings.add(
+            Finding.notice(
+                ProblemCode.INFO,
+                "Gossip lists %s as up, but %s.".formatted(Wording.shown(member.name()), other),
+                "That's normal for a few seconds after a change.",
+                "If it lasts, check that daemon's log and clock."));
+      }
+    }
+    return findings;
+  }
+
+  private boolean hasInstanceOrVote(String node) {
+    return now.rings().stream()
+        .anyMatch(
+            ring ->
+                ring.voters().stream().anyMatch(it -> it.node().equals(node))
+                    || ring.ring().instances().stream()
+                        .anyMatch(it -> it.host().equals(node) && !it.health().restarting()));
+  }
+
+  private static Finding down(List<String> names, boolean isNeeded) {
+    boolean single = names.size() == 1;
+    String what = Wording.names(names) + (single ? " is down." : " are down.");
+    return isNeeded
+        ? new Finding(
+                ProblemCode.HOST_DOWN,
+                Level.ALARM,
+                names.size() + " down",
+                what,
+                "Gossip has lost %s instances or votes.".formatted(single ? "its" : "their"),
+                "Check the host, its daemon and the network.")
+            .about(names)
+        : Finding.notice(
+            ProblemCode.HOST_DOWN,
+            what,
+            (single ? "It has" : "They have") + " no instance and no vote, so nothing is missing.",
+            "Start the daemon if it is still needed.");
+  }
+
+  /** Rings that list the instances of a node differently than gossip sees the node. */
+  public static List<String> disagreements(MemberStatus member, List<RingStatus> rings) {
+    List<String> found = new ArrayList<>();
+    boolean alive = member.state().equals("alive");
+    for (RingStatus status : rings) {
+      for (Instance one : status.ring().instances()) {
+        boolean its =
+            one.desc().origin().node().name().equals(member.name())
+                && one.desc().origin().node().life() == member.life().toEpochMilli();
+        if (its
+            && alive == (Status.of(one) == Status.DOWN)
+            && !member.state().equals("suspect")
+            && !one.health().restarting()) {
+          found.add(
+              "ring “%s” lists %s as %s"
+                  .formatted(
+                      Wording.shown(status.name()),
+                      Wording.shown(one.id()),
+                      Status.of(one).word()));
+        }
+      }
+    }
+    return found;
+  }
+}
