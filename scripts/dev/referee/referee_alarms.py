@@ -47,8 +47,7 @@ BY_EVENT = {
     **each("drop-pause older-daemon", Alarms("older_release", f"{RELEASES} data_set_aside")),
     "fill": Alarms("table_full", HOST),
     "load": Alarms("", "table_full gossip_slow"),
-    "hang-disk": Alarms("", DISK),
-    **each("full-disk full-disks", Alarms("disk_failing", HOST)),
+    **each("hang-disk full-disk full-disks", Alarms("", DISK)),  # a log has room in reserve, so no write need fail
     **each("damage wipe-two", Alarms("", FILES)),
     **each("clock-ahead clock-behind", Alarms("clock_wrong", HOST)),
     # With a store.

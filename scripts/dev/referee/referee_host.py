@@ -176,14 +176,14 @@ class RefereeHost(Host):
             print("$ ring-daemon", *words, f"\n{done.stdout}exit code {done.returncode}", file=log)
         return done
 
-    def send(self, method: str, path: str, body: bytes | None, timeout: float = 120) -> http.client.HTTPResponse:
+    def send(self, method: str, path: str, body: bytes | None, timeout: float = 120, accept: str = "*/*") -> http.client.HTTPResponse:
         """Asks as an operator. The connection ends when the response is closed."""
         connection = http.client.HTTPConnection("127.0.0.1", 7980)
         with self._inside.submit(socket.socket).result() as connection.sock:
             headers = {"Authorization": "Bearer " + (self.folder / "operator.token").read_text().strip(), "Content-Type": "application/json"}
             connection.sock.settimeout(timeout)
             connection.sock.connect(("127.0.0.1", 7980))
-            connection.request(method, path, body, headers)
+            connection.request(method, path, body, headers | {"Accept": accept})
             return connection.getresponse()
 
     def request(self, method: str, path: str, body: object = None, timeout: float = 5, prefix: str = "/api/v1") -> tuple[int, Any]:

@@ -100,6 +100,9 @@ public final class HaTracker {
     /** Whether the receiver refuses the samples of the elected replica. */
     private volatile boolean refused;
 
+    /** Whether this node has seen the receiver store samples of the elected replica. */
+    private volatile boolean wasStored;
+
     /** Requests that this node has forwarded, and that wait for the receiver's answer. */
     private final AtomicInteger unanswered = new AtomicInteger();
 
@@ -137,6 +140,7 @@ public final class HaTracker {
         seen = nanos;
         seenElsewhere = true;
         refused = false;
+        wasStored = false;
         backoffEnds = nanos;
         retryAfterEnds = nanos;
         replica = name;
@@ -160,6 +164,9 @@ public final class HaTracker {
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
 
   private static final Duration MAX_RETRY_AFTER = Duration.ofMinutes(15);
+
+  /** See {@link #isStandbyWorthTrying}. */
+  private static final Duration TRY_STANDBY_AGAIN = Duration.ofHours(1);
 
   private final Settings settings;
   private final long timeoutNanos;
@@ -221,6 +228,27 @@ public final class HaTracker {
       known.backoffEnds = nanos;
       known.seen(nanos, settings.bySampleTime() ? 0 : millis);
     }
+  }
+
+  /** The receiver has said that it has stored samples of this replica. */
+  public void stored(String tenant, String cluster, String replica) {
+    Cluster known = clusters.get(ClusterId.key(tenant, cluster));
+    if (known != null && !known.wasStored && known.replica.equals(replica)) {
+      known.wasStored = true;
+    }
+  }
+
+  /**
+   * Whether the elected replica should give way if the receiver rejects its requests, but may have
+   * stored parts of them. A replica that has had no success since it replaced the other one stays
+   * for an hour. The cause is then probably common to both, and each change costs samples.
+   */
+  public boolean isStandbyWorthTrying(String tenant, String cluster, Instant now) {
+    Cluster known = clusters.get(ClusterId.key(tenant, cluster));
+    return known != null
+        && (known.wasStored
+            || known.elected.electedChanges() == 0
+            || now.toEpochMilli() - known.elected.electedAt() >= TRY_STANDBY_AGAIN.toMillis());
   }
 
   /**

@@ -18,6 +18,11 @@ public interface DaemonState {
     return ring(name);
   }
 
+  /** The names for which {@link #ringOrElection} finds something. */
+  default List<String> ringsAndElections() {
+    return snapshot().rings().stream().map(RingStatus::name).toList();
+  }
+
   /** One partition ring of the snapshot. Cheaper than a whole snapshot. */
   Optional<PartitionRingStatus> partitionRing(String name);
 

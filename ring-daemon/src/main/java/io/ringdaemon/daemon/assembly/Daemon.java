@@ -324,6 +324,12 @@ public final class Daemon implements Service {
   }
 
   @Override
+  public List<String> ringsAndElections() {
+    return Stream.concat(rings.keySet().stream(), applications.ringsAndElections().stream())
+        .toList();
+  }
+
+  @Override
   public Optional<PartitionRingStatus> partitionRing(String name) {
     return Optional.ofNullable(partitionRings.get(name)).map(PartitionRuntime::status);
   }

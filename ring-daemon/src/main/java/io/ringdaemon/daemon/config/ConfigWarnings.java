@@ -32,6 +32,9 @@ final class ConfigWarnings {
         .partitionRings()
         .forEach((name, ring) -> found.partitions(all.below("partition_rings").below(name), ring));
     config.jobRing().ifPresent(found::jobs);
+    SharedTargets.warning(config)
+        .ifPresent(
+            it -> all.warn("targets", String.join(" ", it.what(), it.effect(), it.action())));
     return found.warnings;
   }
 

@@ -212,6 +212,13 @@ public final class ApplicationRings {
         .filter(it -> it.leadership().isPresent());
   }
 
+  /** The names of the rings that are in use, and of the elections. Any thread. */
+  public List<String> ringsAndElections() {
+    return rings.keySet().stream()
+        .filter(it -> inUse(it).isPresent() || leadership(it).isPresent())
+        .toList();
+  }
+
   private Optional<ApplicationRing> inUse(String name) {
     return Optional.ofNullable(rings.get(name)).filter(Followed::isInUse).map(Followed::ring);
   }

@@ -32,6 +32,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -123,15 +125,14 @@ record Zone(DaemonState state) {
 
   private DnsResponseCode findRing(
       DnsQuestion question, String name, boolean leader, List<Entry> entries) {
+    Function<String, Optional<RingStatus>> lookup = leader ? state::ringOrElection : state::ring;
     RingStatus ring =
-        (leader ? state.ringOrElection(name) : state.ring(name))
-            .or(() -> ringNames().filter(name::equalsIgnoreCase).findFirst().flatMap(state::ring))
-            .orElse(null);
+        lookup.apply(name).or(() -> findFirst(name::equalsIgnoreCase, lookup)).orElse(null);
     if (state.loading(ring == null ? name : ring.name())) {
       return DnsResponseCode.SERVFAIL;
     }
     if (ring == null) { // resolvers ask for each parent of a name, and give up at NXDOMAIN
-      return ringNames().anyMatch(it -> it.toLowerCase(Locale.ROOT).endsWith("." + name))
+      return findFirst(it -> it.toLowerCase(Locale.ROOT).endsWith("." + name), lookup).isPresent()
           ? DnsResponseCode.NOERROR
           : DnsResponseCode.NXDOMAIN;
     }
@@ -187,8 +188,14 @@ record Zone(DaemonState state) {
         .or(() -> Optional.of(address).filter(HostPort::isHost));
   }
 
-  private Stream<String> ringNames() {
-    return state.snapshot().rings().stream().map(RingStatus::name);
+  /** Sorted, so that all daemons choose the same of two names that differ only in their case. */
+  private Optional<RingStatus> findFirst(
+      Predicate<String> wanted, Function<String, Optional<RingStatus>> lookup) {
+    return state.ringsAndElections().stream()
+        .filter(wanted)
+        .sorted()
+        .flatMap(it -> lookup.apply(it).stream())
+        .findFirst();
   }
 
   private static void addService(String name, HostPort instance, int weight, List<Entry> entries) {

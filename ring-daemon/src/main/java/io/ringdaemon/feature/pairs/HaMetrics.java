@@ -34,19 +34,19 @@ final class HaMetrics implements MultiCollector {
   private static MetricSnapshots snapshots(HaStatus status) {
     CounterSnapshot.Builder changes =
         CounterSnapshot.builder()
-            .name("ha_tracker_elected_replica_changes")
+            .name(DaemonMetrics.CHANGES)
             .help("How often the elected replica of a cluster changed.");
     CounterSnapshot.Builder duplicates =
         CounterSnapshot.builder()
-            .name("distributor_deduped_samples")
+            .name(DaemonMetrics.DUPLICATES)
             .help("Samples that this node dropped because another replica is elected.");
     GaugeSnapshot.Builder seen =
         GaugeSnapshot.builder()
-            .name("ha_tracker_elected_replica_timestamp_seconds")
+            .name(DaemonMetrics.LAST_SEEN)
             .help("When samples of the elected replica last arrived, in Unix seconds.");
     GaugeSnapshot.Builder elected =
         GaugeSnapshot.builder()
-            .name("ha_tracker_last_election_timestamp_seconds")
+            .name(DaemonMetrics.ELECTED)
             .help("When the replica was elected, in Unix seconds.");
     for (ClusterStatus cluster : status.clusters().stream().limit(MAX).toList()) {
       Labels labels = Labels.of("user", cluster.id().tenant(), "cluster", cluster.id().cluster());

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * All that a daemon runs for Prometheus pairs: the elections, and the proxy with its listener.
@@ -59,6 +60,7 @@ final class HaRuntime implements PairSource {
 
   private final World world;
   private final HaConfig config;
+  private final List<Finding> ofConfiguration;
   private final HaTracker tracker;
   private final Elections elections;
   private final Receivers receivers;
@@ -69,12 +71,14 @@ final class HaRuntime implements PairSource {
   /**
    * Starts to follow elections.
    *
+   * @param ofConfiguration problems that last until a restart
    * @param world the world of the store
    * @param receivers closed when this stops
    * @param executor continues requests that waited for an election
    */
   HaRuntime(
       HaConfig config,
+      List<Finding> ofConfiguration,
       World world,
       ElectionsStart start,
       Receivers receivers,
@@ -84,6 +88,7 @@ final class HaRuntime implements PairSource {
     long forClusters = heap / 8; // half of what gossip keeps, so that rings have room
     this.world = world;
     this.config = config;
+    this.ofConfiguration = ofConfiguration;
     this.executor = executor;
     this.tracker =
         new HaTracker(
@@ -193,7 +198,10 @@ final class HaRuntime implements PairSource {
 
   @Override
   public Optional<List<Finding>> problems() {
-    return Optional.of(PairsPage.problems(elections.trouble(), proxy.problem(), world.now()));
+    List<Finding> ofDelivery =
+        PairsPage.problems(elections.trouble(), proxy.problem(), world.now());
+    return Optional.of(
+        Stream.of(ofDelivery, proxy.collisions(), ofConfiguration).flatMap(List::stream).toList());
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.ringdaemon.feature.pairs;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.ringdaemon.daemon.config.HaConfig;
 import io.ringdaemon.daemon.config.KvStoreConfig;
+import io.ringdaemon.daemon.config.SharedTargets;
 import io.ringdaemon.daemon.disk.ValueFile;
 import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.NodeContext;
@@ -65,7 +66,14 @@ public final class Pairs implements Feature {
     HaRuntime runtime =
         node.create(
             () ->
-                new HaRuntime(config, world, elections, receivers, node.answers(), node.metrics()));
+                new HaRuntime(
+                    config,
+                    SharedTargets.warning(node.config()).stream().toList(),
+                    world,
+                    elections,
+                    receivers,
+                    node.answers(),
+                    node.metrics()));
     try {
       runtime.listen().toCompletableFuture().join();
     } catch (RuntimeException portTaken) {

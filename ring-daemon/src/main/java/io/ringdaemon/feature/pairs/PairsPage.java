@@ -74,7 +74,7 @@ record PairsPage(DaemonState state, PairSource source) {
         status.elsewhere()
             ? "Mimir stores the samples of one replica. If it is silent, another is elected."
             : "The samples of one replica are forwarded. If it is silent, another is elected.";
-    List<Finding> problems = problems(status.trouble(), status.undelivered(), status.now());
+    List<Finding> problems = source.problems().orElse(List.of());
     List<Finding> findings = problems.isEmpty() ? List.of(arrivals(status)) : problems;
     return new FeaturePage(summary(problems), subject, findings, List.of(), List.of(table))
         .render(state, request);
@@ -104,7 +104,9 @@ record PairsPage(DaemonState state, PairSource source) {
     String standby = cluster.standby();
     var elect = new Table.Action("Elect", standby, false, Map.of("cluster", key, "elect", standby));
     var forget = new Table.Action("Forget", key, true, Map.of("cluster", key, "forget", "true"));
-    return standby.isEmpty() ? List.of(forget) : List.of(elect, forget);
+    // A daemon knows the standby only from the samples that it has dropped itself.
+    var byName = new Table.Action("Elect", "Replica", false, Map.of("cluster", key), "elect");
+    return List.of(standby.isEmpty() ? byName : elect, forget);
   }
 
   /**

@@ -1,6 +1,11 @@
 package io.ringdaemon.feature.pairs;
 
+import static io.ringdaemon.feature.pairs.ReceiverAnswer.EXEMPLARS;
+import static io.ringdaemon.feature.pairs.ReceiverAnswer.HISTOGRAMS;
+import static io.ringdaemon.feature.pairs.ReceiverAnswer.SAMPLES;
+
 import io.ringdaemon.daemon.process.RetryAfter;
+import io.ringdaemon.feature.pairs.ReceiverAnswer.Outcome;
 import io.ringdaemon.feature.pairs.WriteRequest.Content;
 import io.ringdaemon.feature.pairs.WriteRequest.Source;
 import io.ringdaemon.gossip.wire.SnappyBlock;
@@ -11,7 +16,6 @@ import io.ringdaemon.hatracker.HaTracker.Verdict;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.text.Failures;
-import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.http.Body;
@@ -26,9 +30,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,13 +51,6 @@ import org.jspecify.annotations.Nullable;
  * {@code memory}; a request that needs more than all of it is refused.
  */
 final class RemoteWriteProxy implements HttpHandler {
-  /** Statuses that mean wrong credentials or a wrong URL, not unacceptable samples. */
-  private static final Set<Integer> REFUSED = Set.of(401, 403, 404, 405);
-
-  /** Statuses that reject samples for good. After any other error some senders try again. */
-  private static final Set<Integer> DISCARDED = Set.of(400, 409);
-
-  private static final String WRITTEN = "x-prometheus-remote-write-%s-written";
   private static final System.Logger LOG = System.getLogger("io.ringdaemon.ha");
   private static final int KIB = 1 << 10;
 
@@ -77,6 +74,7 @@ final class RemoteWriteProxy implements HttpHandler {
 
   private final Receivers receivers;
   private final DeliveryHealth health = new DeliveryHealth();
+  private final LabelCollisions collisions;
   private final Executor executor;
   private final int mostKib;
   private final Semaphore memory;
@@ -105,6 +103,7 @@ final class RemoteWriteProxy implements HttpHandler {
     this.tracker = tracker;
     this.elections = elections;
     this.receivers = receivers;
+    this.collisions = new LabelCollisions(settings.labels(), world::nanoTime);
     this.executor = executor;
     this.mostKib = (int) Math.min(Integer.MAX_VALUE, memory / KIB);
     this.memory = new Semaphore(mostKib);
@@ -123,6 +122,10 @@ final class RemoteWriteProxy implements HttpHandler {
     return health.problem(world.nanoTime());
   }
 
+  List<Finding> collisions() {
+    return collisions.problems();
+  }
+
   private LongAdder samples(String outcome) {
     return metrics.counter(
         "ring_daemon_ha_samples_total",
@@ -139,7 +142,7 @@ final class RemoteWriteProxy implements HttpHandler {
    * What is left of a request.
    *
    * @param duplicate whose samples were dropped, if nothing is left to forward
-   * @param accepted whose samples are left
+   * @param accepted whose own samples are left
    * @param refusal why some samples are refused; empty if none are
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -269,8 +272,9 @@ final class RemoteWriteProxy implements HttpHandler {
     }
     try {
       byte[] bytes = SnappyBlock.decompress(incoming.body, (int) length);
-      return decide(
-          incoming, WriteRequest.parse(bytes, incoming.format, settings.labels()), undecided);
+      WriteRequest request = WriteRequest.parse(bytes, incoming.format, settings.labels());
+      collisions.search(request);
+      return decide(incoming, request, undecided);
     } finally {
       memory.release((int) needed);
     }
@@ -289,7 +293,7 @@ final class RemoteWriteProxy implements HttpHandler {
       String invalid = invalid(source);
       Verdict verdict =
           invalid.isEmpty()
-              ? tracker.check(incoming.tenant, source.cluster(), source.replica(), arrival)
+              ? verdict(incoming.tenant, source, content, arrival)
               : Verdict.TOO_MANY_CLUSTERS;
       if (verdict == Verdict.TOO_MANY_CLUSTERS) {
         refusal = invalid.isEmpty() ? tooManyClusters(source) : invalid;
@@ -297,7 +301,9 @@ final class RemoteWriteProxy implements HttpHandler {
         continue;
       }
       verdicts.put(source, verdict);
-      arrivals.put(source, arrival);
+      if (content.isSignOfLife) {
+        arrivals.put(source, arrival);
+      }
     }
     boolean keepsAny = verdicts.containsValue(Verdict.ACCEPT);
     arrivals.forEach(
@@ -318,7 +324,7 @@ final class RemoteWriteProxy implements HttpHandler {
         Content content = request.content(source);
         if (entry.getValue() == Verdict.ACCEPT) {
           kept.add(content);
-          accepted.put(source, arrivals.get(source));
+          Optional.ofNullable(arrivals.get(source)).ifPresent(it -> accepted.put(source, it));
         } else {
           dropped.add(content);
           duplicate = Optional.of(source);
@@ -337,6 +343,16 @@ final class RemoteWriteProxy implements HttpHandler {
         kept,
         dropped,
         refusal);
+  }
+
+  /** Samples that are no sign of life neither keep a replica elected nor elect one. */
+  private Verdict verdict(String tenant, Source source, Content content, Arrival arrival) {
+    if (content.isSignOfLife) {
+      return tracker.check(tenant, source.cluster(), source.replica(), arrival);
+    }
+    return tracker.elected(tenant, source.cluster()).equals(Optional.of(source.replica()))
+        ? Verdict.ACCEPT
+        : Verdict.DROP;
   }
 
   /** Why no series of this source can be accepted; empty if they can. */
@@ -364,7 +380,7 @@ final class RemoteWriteProxy implements HttpHandler {
               duplicate(incoming, outgoing.duplicate.get(), outgoing.dropped), outgoing.refusal)
           .now();
     }
-    if (outgoing.accepted.isEmpty() && !outgoing.refusal.isEmpty()) {
+    if (outgoing.kept.isEmpty() && !outgoing.refusal.isEmpty()) {
       health.failed(outgoing.refusal, world.nanoTime());
       throw HttpProblem.badRequest(outgoing.refusal);
     }
@@ -373,60 +389,65 @@ final class RemoteWriteProxy implements HttpHandler {
     outgoing.accepted.keySet().forEach(one -> tracker.forwarding(incoming.tenant, one.cluster()));
     return receivers
         .post(headers, outgoing.body)
+        .thenApply(response -> ReceiverAnswer.of(incoming.format, outgoing.kept.values(), response))
         .whenComplete(
-            (response, failure) -> {
-              ended(incoming.tenant, outgoing.accepted, response);
-              if (!outgoing.accepted.isEmpty()) { // metadata can succeed while all samples fail
-                report(response, failure);
+            (answer, failure) -> {
+              ended(incoming.tenant, outgoing.accepted, answer);
+              if (outgoing.kept.values() > 0) { // metadata can succeed while all samples fail
+                report(answer, failure);
               }
             })
         .thenApply(
-            response -> {
-              if (response.status() / 100 == 3) {
-                return redirected(response);
-              }
-              if (response.status() / 100 == 2) {
-                forwarded.add(outgoing.kept.values());
-              }
+            answer -> {
+              forwarded.add(answer.stored());
+              Response response = answer.response();
               return withRefusal(
                   response.with(written(response.headers(), outgoing.dropped)), outgoing.refusal);
             });
   }
 
-  /** Tells the tracker how a request ended. {@code response} is null if none came. */
-  private void ended(String tenant, Map<Source, Arrival> accepted, @Nullable Response response) {
+  /** Tells the tracker how a request ended. {@code answer} is null if none came. */
+  private void ended(
+      String tenant, Map<Source, Arrival> accepted, @Nullable ReceiverAnswer answer) {
     long nanos = world.nanoTime();
     Instant now = world.now();
-    int status = response == null ? 503 : response.status();
+    Outcome outcome = answer == null ? Outcome.TO_BE_REPEATED : answer.outcome();
     accepted.forEach(
         (source, arrival) -> {
-          if (status / 100 == 2 || DISCARDED.contains(status)) {
-            tracker.confirmed(tenant, source.cluster(), nanos, now.toEpochMilli());
-          } else {
+          String cluster = source.cluster();
+          boolean givesWay =
+              outcome == Outcome.REFUSED
+                  || (outcome == Outcome.REFUSED_OR_PARTLY_STORED
+                      && tracker.isStandbyWorthTrying(tenant, cluster, now));
+          if (outcome == Outcome.TO_BE_REPEATED) {
             Duration age =
                 Duration.between(Instant.ofEpochMilli(Math.max(0, arrival.newest())), now);
             String asked =
-                response == null ? "" : response.headers().getOrDefault("retry-after", "");
-            Duration pause = RetryAfter.parse(asked, now);
-            tracker.failed(tenant, source.cluster(), source.replica(), age, pause, nanos);
+                answer == null ? "" : answer.response().headers().getOrDefault("retry-after", "");
+            tracker.failed(
+                tenant, cluster, source.replica(), age, RetryAfter.parse(asked, now), nanos);
+          } else if (!givesWay) {
+            tracker.confirmed(tenant, cluster, nanos, now.toEpochMilli());
           }
-          tracker.delivered(
-              tenant, source.cluster(), source.replica(), REFUSED.contains(status), nanos);
+          if (answer != null && answer.isDelivered()) {
+            tracker.stored(tenant, cluster, source.replica());
+          }
+          tracker.delivered(tenant, cluster, source.replica(), givesWay, nanos);
         });
   }
 
-  private void report(Response response, @Nullable Throwable failure) {
+  private void report(ReceiverAnswer answer, @Nullable Throwable failure) {
     if (failure != null) {
       health.failed(Failures.message(failure), world.nanoTime());
-    } else if (response.status() / 100 == 2) {
+    } else if (answer.isDelivered()) {
       health.succeeded();
     } else {
       String text =
-          response.body() instanceof Body.Bytes bytes
+          answer.response().body() instanceof Body.Bytes bytes
               ? new String(bytes.array(), StandardCharsets.UTF_8)
               : "";
       health.failed(
-          "%s answered %d %s".formatted(receivers.name(), response.status(), text).strip(),
+          "%s answered %d %s".formatted(receivers.name(), answer.received(), text).strip(),
           world.nanoTime());
     }
   }
@@ -441,14 +462,6 @@ final class RemoteWriteProxy implements HttpHandler {
     return Response.text(400, refusal + "\n").with(written);
   }
 
-  /** Prometheus would follow, and send the samples of both replicas past this proxy. */
-  private static Response redirected(Response response) {
-    return Response.text(
-        502,
-        "The receiver redirects to %s: set ha.forward_to to the address behind it.\n"
-            .formatted(Printable.text(response.headers().getOrDefault("location", "nowhere"))));
-  }
-
   private Response duplicate(Incoming incoming, Source source, Content dropped) {
     Response response =
         Response.text(
@@ -460,10 +473,7 @@ final class RemoteWriteProxy implements HttpHandler {
                     source.cluster()));
     return incoming.format == WriteFormat.V1
         ? response
-        : response.with(
-            written(
-                Map.of(name("samples"), "0", name("histograms"), "0", name("exemplars"), "0"),
-                dropped));
+        : response.with(written(Map.of(SAMPLES, "0", HISTOGRAMS, "0", EXEMPLARS, "0"), dropped));
   }
 
   /**
@@ -473,21 +483,11 @@ final class RemoteWriteProxy implements HttpHandler {
    */
   private static Map<String, String> written(Map<String, String> headers, Content dropped) {
     Map<String, String> written = new HashMap<>();
-    add(headers, name("samples"), dropped.samples, written);
-    add(headers, name("histograms"), dropped.histograms, written);
-    add(headers, name("exemplars"), dropped.exemplars, written);
+    Map.of(SAMPLES, dropped.samples, HISTOGRAMS, dropped.histograms, EXEMPLARS, dropped.exemplars)
+        .forEach(
+            (name, more) ->
+                ReceiverAnswer.count(headers, name)
+                    .ifPresent(count -> written.put(name, Long.toString(count + more))));
     return written;
-  }
-
-  private static String name(String kind) {
-    return WRITTEN.formatted(kind);
-  }
-
-  private static void add(
-      Map<String, String> headers, String name, int dropped, Map<String, String> into) {
-    String count = headers.getOrDefault(name, "");
-    if (count.matches("[0-9]{1,18}")) {
-      into.put(name, Long.toString(Long.parseLong(count) + dropped));
-    }
   }
 }

@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * An uncompressed remote write request. It knows which replica each series comes from, and copies
  * the series that are kept, without the replica label. They are copied as bytes, so fields that are
- * unknown here survive.
+ * unknown here survive. The {@link DaemonMetrics} count for the replica that has scraped them.
  *
  * <p><b>Bounds:</b> {@link #MEMORY} times the size of the request, whatever it contains, and {@link
  * #MAX_SOURCES} replicas.
@@ -23,6 +24,8 @@ abstract class WriteRequest {
   static final int MEMORY = 6;
 
   private static final int MAX_SOURCES = 1_000;
+  private static final int MAX_DAEMON_SERIES = 10_000;
+  private static final byte[] METRIC_LABEL = "__name__".getBytes(StandardCharsets.UTF_8);
   private static final int SMALL_TABLE = 256 << 10;
 
   // Columns of a series: its bytes, its source, the bytes left out of it, and the list around them.
@@ -41,11 +44,24 @@ abstract class WriteRequest {
   /** A replica of a cluster. A name is empty if series don't have its label. */
   record Source(String cluster, String replica) {}
 
+  /**
+   * The labels of a series, and the time of its first sample; the largest number if it has none.
+   */
+  record Identity(Map<String, String> labels, long time) {}
+
+  /** One of the {@link DaemonMetrics}. {@code previous}: the source of the last other series. */
+  private record DaemonSeries(int row, Content content, int previous) {}
+
   /** What a source sent. */
   static final class Content {
     int samples;
     int histograms;
     int exemplars;
+
+    /** False if it has only {@link DaemonMetrics}, which another pair may have sent. */
+    boolean isSignOfLife;
+
+    private boolean isEmpty = true;
     private long earliest = Long.MAX_VALUE;
     private long newest = Long.MIN_VALUE;
 
@@ -64,12 +80,19 @@ abstract class WriteRequest {
       return newest == Long.MIN_VALUE ? now : Math.min(now, newest);
     }
 
+    /** Whether it has no series. */
+    boolean isEmpty() {
+      return isEmpty;
+    }
+
     /** Samples of both kinds. */
     long values() {
       return (long) samples + histograms;
     }
 
     void add(Content other) {
+      isEmpty = false;
+      isSignOfLife |= other.isSignOfLife;
       samples += other.samples;
       histograms += other.histograms;
       exemplars += other.exemplars;
@@ -93,6 +116,10 @@ abstract class WriteRequest {
   private final int[] last = new int[4];
 
   private int lastSource = -1;
+  private boolean isDaemonMetric; // the series that is being parsed
+
+  /** The rows of the daemon's metrics that describe another pair than their sender's. */
+  private final List<Integer> aboutOthers = new ArrayList<>();
 
   WriteRequest(byte[] bytes, Labels labels, int seriesField) {
     this.bytes = bytes;
@@ -134,11 +161,48 @@ abstract class WriteRequest {
         parseOther(reader);
       }
     }
+    List<DaemonSeries> ofDaemon = new ArrayList<>();
+    int lastOwn = -1;
     for (int row = 0; row < series.rows(); row++) {
       reader.read(series.get(row, FROM), series.get(row, TO));
       Content content = new Content();
-      series.set(row, SOURCE, parseSeries(reader, row, content));
-      contents.get(series.get(row, SOURCE)).add(content);
+      isDaemonMetric = false;
+      int source = parseSeries(reader, row, content);
+      series.set(row, SOURCE, source);
+      if (!isDaemonMetric) {
+        content.isSignOfLife = true;
+        contents.get(source).add(content);
+        lastOwn = source;
+      } else if (ofDaemon.size() < MAX_DAEMON_SERIES) {
+        ofDaemon.add(new DaemonSeries(row, content, lastOwn));
+      } else {
+        throw new MalformedValueException(
+            "more than " + MAX_DAEMON_SERIES + " of the daemon's metrics about pairs in a request");
+      }
+    }
+    ofDaemon.forEach(this::giveToSender);
+  }
+
+  /**
+   * The series of one scrape follow each other, so the sender is that of the series before, or else
+   * the first with the same replica. In a request without other series, only the labels are left.
+   */
+  private void giveToSender(DaemonSeries one) {
+    int labeled = series.get(one.row, SOURCE);
+    String replica = sources.get(labeled).replica;
+    int sender =
+        IntStream.concat(IntStream.of(one.previous), IntStream.range(0, sources.size()))
+            .filter(
+                it ->
+                    it >= 0
+                        && contents.get(it).isSignOfLife
+                        && sources.get(it).replica.equals(replica))
+            .findFirst()
+            .orElse(labeled);
+    series.set(one.row, SOURCE, sender);
+    contents.get(sender).add(one.content);
+    if (sender != labeled) {
+      aboutOthers.add(one.row);
     }
   }
 
@@ -157,6 +221,13 @@ abstract class WriteRequest {
 
   /** Finds source, content and replica label of a series. Returns the {@link #source}. */
   abstract int parseSeries(FieldReader fields, int row, Content content);
+
+  /** Is shown each label that tells neither the cluster nor the replica. */
+  final void onOtherLabel(int nameFrom, int nameTo, int valueFrom, int valueTo) {
+    if (Arrays.equals(bytes, nameFrom, nameTo, METRIC_LABEL, 0, METRIC_LABEL.length)) {
+      isDaemonMetric = DaemonMetrics.isName(bytes, valueFrom, valueTo);
+    }
+  }
 
   final boolean isClusterLabel(int from, int to) {
     return Arrays.equals(bytes, from, to, clusterName, 0, clusterName.length);
@@ -202,18 +273,42 @@ abstract class WriteRequest {
     return known;
   }
 
-  private String text(int from, int to) {
+  final String text(int from, int to) {
     return new String(bytes, from, to - from, StandardCharsets.UTF_8);
   }
 
   /** Every replica that series come from. */
   final List<Source> sources() {
-    return sources;
+    return sources.stream().filter(source -> !content(source).isEmpty).toList();
   }
 
   final Content content(Source source) {
     return contents.get(Objects.requireNonNull(indexes.get(source)));
   }
+
+  /** How many series the request has. */
+  final int size() {
+    return series.rows();
+  }
+
+  final Source sourceOf(int row) {
+    return sources.get(series.get(row, SOURCE));
+  }
+
+  /** Reads a series again. That is slow, so it is only done for a few requests. */
+  abstract Identity identity(int row);
+
+  final FieldReader fields(int row) {
+    FieldReader fields = new FieldReader(bytes);
+    fields.read(series.get(row, FROM), series.get(row, TO));
+    return fields;
+  }
+
+  /**
+   * A series without its replica label, and with one more in the order of the names. A series that
+   * has that label already keeps it. What it needs before all series is added to {@code head}.
+   */
+  abstract byte[] withLabel(int row, String name, String value, FieldWriter head);
 
   /** The request with the series of these sources only, and without replica labels. */
   final byte[] copy(Predicate<Source> kept) {
@@ -221,61 +316,45 @@ abstract class WriteRequest {
     for (int i = 0; i < keep.length; i++) {
       keep[i] = kept.test(sources.get(i));
     }
-    Copy copy = new Copy();
+    FieldWriter out = new FieldWriter(bytes.length);
     for (int row = 0; row < others.rows(); row++) {
-      copy.bytes(others.get(row, 0), others.get(row, 1));
+      out.bytes(bytes, others.get(row, 0), others.get(row, 1));
+    }
+    // Some receivers need all symbols before the first series.
+    Map<Integer, byte[]> relabeled = new HashMap<>();
+    for (int row : aboutOthers) {
+      if (keep[series.get(row, SOURCE)]) {
+        relabeled.put(row, withLabel(row, DaemonMetrics.SENDER_LABEL, sourceOf(row).cluster, out));
+      }
     }
     for (int row = 0; row < series.rows(); row++) {
-      if (keep[series.get(row, SOURCE)]) {
-        copy.series(row);
+      if (!relabeled.isEmpty() && relabeled.containsKey(row)) {
+        out.field(seriesField, relabeled.get(row));
+      } else if (keep[series.get(row, SOURCE)]) {
+        copySeries(row, out);
       }
     }
-    return Arrays.copyOf(copy.out, copy.length);
+    return out.toArray();
   }
 
-  /** Never longer than the request, for something is left out of each series. */
-  private final class Copy {
-    private final byte[] out = new byte[bytes.length];
-    private int length;
-
-    private void series(int row) {
-      int from = series.get(row, FROM);
-      int to = series.get(row, TO);
-      int cutFrom = series.get(row, CUT_FROM);
-      int cutTo = series.get(row, CUT_TO);
-      int cut = cutTo - cutFrom;
-      int listStart = series.get(row, LIST_START);
-      varint(seriesField << 3 | 2);
-      if (listStart == 0) {
-        varint(to - from - cut);
-        bytes(from, cutFrom);
-      } else {
-        int listFrom = series.get(row, LIST_FROM);
-        int listLength = series.get(row, LIST_TO) - listFrom - cut;
-        varint(to - from - (listFrom - listStart) - cut + 1 + size(listLength));
-        bytes(from, listStart);
-        varint(WriteRequestV2.LABELS << 3 | 2);
-        varint(listLength);
-        bytes(listFrom, cutFrom);
-      }
-      bytes(cutTo, to);
+  private void copySeries(int row, FieldWriter out) {
+    int from = series.get(row, FROM);
+    int to = series.get(row, TO);
+    int cutFrom = series.get(row, CUT_FROM);
+    int cutTo = series.get(row, CUT_TO);
+    int cut = cutTo - cutFrom;
+    int listStart = series.get(row, LIST_START);
+    if (listStart == 0) {
+      out.begin(seriesField, to - from - cut).bytes(bytes, from, cutFrom);
+    } else {
+      int listFrom = series.get(row, LIST_FROM);
+      int listLength = series.get(row, LIST_TO) - listFrom - cut;
+      int listHead = 1 + FieldWriter.size(listLength);
+      out.begin(seriesField, to - from - (listFrom - listStart) - cut + listHead)
+          .bytes(bytes, from, listStart)
+          .begin(WriteRequestV2.LABELS, listLength)
+          .bytes(bytes, listFrom, cutFrom);
     }
-
-    private void bytes(int from, int to) {
-      System.arraycopy(bytes, from, out, length, to - from);
-      length += to - from;
-    }
-
-    private void varint(int number) {
-      int rest = number;
-      for (; rest > 0x7F; rest >>>= 7) {
-        out[length++] = (byte) (rest | 0x80);
-      }
-      out[length++] = (byte) rest;
-    }
-
-    private static int size(int number) {
-      return number == 0 ? 1 : (38 - Integer.numberOfLeadingZeros(number)) / 7;
-    }
+    out.bytes(bytes, cutTo, to);
   }
 }

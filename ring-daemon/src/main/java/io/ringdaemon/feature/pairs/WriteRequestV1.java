@@ -1,6 +1,8 @@
 package io.ringdaemon.feature.pairs;
 
 import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.HashMap;
+import java.util.Map;
 
 /** {@code prometheus.WriteRequest}: each series has its labels as text. */
 final class WriteRequestV1 extends WriteRequest {
@@ -63,6 +65,8 @@ final class WriteRequestV1 extends WriteRequest {
             replicaFrom = valueFrom;
             replicaTo = valueTo;
             cut(row, fields.start(), fields.at());
+          } else {
+            onOtherLabel(nameFrom, nameTo, valueFrom, valueTo);
           }
         }
         case SAMPLE -> {
@@ -78,6 +82,49 @@ final class WriteRequestV1 extends WriteRequest {
       }
     }
     return source(clusterFrom, clusterTo, replicaFrom, replicaTo);
+  }
+
+  @Override
+  Identity identity(int row) {
+    Map<String, String> labels = new HashMap<>();
+    Content content = new Content();
+    for (FieldReader fields = fields(row); fields.next(); ) {
+      if (fields.hasBytes() && fields.field() == LABEL) {
+        labels.put(part(fields, NAME), part(fields, VALUE));
+      } else if (fields.hasBytes() && (fields.field() == SAMPLE || fields.field() == HISTOGRAM)) {
+        content.time(time(fields, fields.field() == SAMPLE ? SAMPLE_TIME : HISTOGRAM_TIME));
+      }
+    }
+    return new Identity(labels, content.earliest(Long.MAX_VALUE));
+  }
+
+  /** The name or the value of a label. */
+  private String part(FieldReader label, int field) {
+    String found = "";
+    inner.read(label.from(), label.at());
+    while (inner.next()) {
+      found = inner.field() == field && inner.hasBytes() ? text(inner.from(), inner.at()) : found;
+    }
+    return found;
+  }
+
+  @Override
+  byte[] withLabel(int row, String name, String value, FieldWriter head) {
+    byte[] added = new FieldWriter(0).field(NAME, name).field(VALUE, value).toArray();
+    FieldWriter out = new FieldWriter(0);
+    boolean hasIt = false;
+    for (FieldReader fields = fields(row); fields.next(); ) {
+      boolean isLabel = fields.hasBytes() && fields.field() == LABEL;
+      int order = isLabel ? part(fields, NAME).compareTo(name) : 1;
+      if (!hasIt && order > 0) {
+        out.field(LABEL, added);
+      }
+      hasIt |= order >= 0;
+      if (fields.start() != series.get(row, CUT_FROM)) {
+        out.bytes(bytes, fields.start(), fields.at());
+      }
+    }
+    return (hasIt ? out : out.field(LABEL, added)).toArray();
   }
 
   private long time(FieldReader fields, int field) {

@@ -2,6 +2,8 @@ package io.ringdaemon.feature.pairs;
 
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.kv.MalformedValueException;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * {@code io.prometheus.write.v2.Request}: labels are pairs of indexes into a table of symbols. The
@@ -22,6 +24,7 @@ final class WriteRequestV2 extends WriteRequest {
 
   private final FieldReader inner;
   private final IntTable symbols;
+  private final Map<String, Integer> addedSymbols = new HashMap<>();
 
   WriteRequestV2(byte[] bytes, Labels labels) {
     super(bytes, labels, SERIES);
@@ -65,6 +68,8 @@ final class WriteRequestV2 extends WriteRequest {
             } else if (isReplicaLabel(symbols.get(name, 0), symbols.get(name, 1))) {
               replica = value;
               cut(row, from, inner.at());
+            } else {
+              onOtherLabel(from(name), to(name), from(value), to(value));
             }
           }
         }
@@ -81,6 +86,61 @@ final class WriteRequestV2 extends WriteRequest {
       }
     }
     return source(from(cluster), to(cluster), from(replica), to(replica));
+  }
+
+  @Override
+  Identity identity(int row) {
+    Map<String, String> labels = new HashMap<>();
+    inner.read(series.get(row, LIST_FROM), series.get(row, LIST_TO));
+    while (!inner.atEnd()) {
+      labels.put(text(symbol(inner.varint())), text(symbol(inner.varint())));
+    }
+    Content content = new Content();
+    for (FieldReader fields = fields(row); fields.next(); ) {
+      if (fields.hasBytes() && (fields.field() == SAMPLE || fields.field() == HISTOGRAM)) {
+        int field = fields.field() == SAMPLE ? SAMPLE_TIME : HISTOGRAM_TIME;
+        content.time(WriteRequestV1.time(inner, fields, field));
+      }
+    }
+    return new Identity(labels, content.earliest(Long.MAX_VALUE));
+  }
+
+  @Override
+  byte[] withLabel(int row, String name, String value, FieldWriter head) {
+    byte[] added =
+        new FieldWriter(0).varint(addSymbol(name, head)).varint(addSymbol(value, head)).toArray();
+    FieldWriter list = new FieldWriter(0);
+    boolean hasIt = false;
+    inner.read(series.get(row, LIST_FROM), series.get(row, LIST_TO));
+    while (!inner.atEnd()) {
+      int from = inner.at();
+      int order = text(symbol(inner.varint())).compareTo(name);
+      var unused = inner.varint();
+      if (!hasIt && order > 0) {
+        list.bytes(added, 0, added.length);
+      }
+      hasIt |= order >= 0;
+      if (from != series.get(row, CUT_FROM)) {
+        list.bytes(bytes, from, inner.at());
+      }
+    }
+    return new FieldWriter(0)
+        .bytes(bytes, series.get(row, FROM), series.get(row, LIST_START))
+        .field(LABELS, (hasIt ? list : list.bytes(added, 0, added.length)).toArray())
+        .bytes(bytes, series.get(row, LIST_TO), series.get(row, TO))
+        .toArray();
+  }
+
+  private int addSymbol(String text, FieldWriter head) {
+    if (!addedSymbols.containsKey(text)) {
+      head.field(SYMBOL, text);
+      addedSymbols.put(text, symbols.rows() + addedSymbols.size());
+    }
+    return addedSymbols.get(text);
+  }
+
+  private String text(int symbol) {
+    return text(from(symbol), to(symbol));
   }
 
   private int symbol(long index) {

@@ -37,6 +37,7 @@ import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
 import io.ringdaemon.web.Views;
+import io.ringdaemon.web.http.Accounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +50,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -175,6 +177,49 @@ final class OpenApiTest {
                         documented.add(method.toUpperCase(Locale.ROOT) + " " + path)));
 
     assertThat(documented).isEqualTo(site.router.routes());
+  }
+
+  @Test
+  void eachOperationNamesTheLowestRoleThatTheRouterAdmits() {
+    List<String> wrong = new ArrayList<>();
+    Site guarded =
+        NODE.site(
+            service,
+            Accounts.parse(
+                "accounts",
+                "reader token r %s\nworker token w %s"
+                    .formatted(token("reader"), token("worker"))));
+    for (String route : site.router.routes()) {
+      String[] words = route.split(" ", 2);
+      String documented =
+          document
+              .path("paths")
+              .path(words[1])
+              .path(words[0].toLowerCase(Locale.ROOT))
+              .path("x-role")
+              .asString("reader");
+      String lowest =
+          Stream.of("open", "reader", "worker")
+              .filter(role -> admits(guarded, role, words[0], words[1].replaceAll("\\{.*?}", "x")))
+              .findFirst()
+              .orElse("operator");
+      if (!lowest.equals(documented)) {
+        wrong.add(route + " is for " + lowest);
+      }
+    }
+    assertThat(wrong).isEmpty();
+  }
+
+  private static String token(String role) {
+    return role.repeat(6);
+  }
+
+  /** The router refuses at once, so a request that takes longer was admitted. */
+  private static boolean admits(Site guarded, String role, String method, String path) {
+    Map<String, String> headers =
+        role.equals("open") ? Map.of() : Map.of("authorization", "Bearer " + token(role));
+    var answer = guarded.begin(method, path, headers, "");
+    return answer.cancel(false) || !List.of(401, 403).contains(answer.join().status());
   }
 
   @Test

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** With the JDK's DNS client, which turns to TCP if an answer is truncated. */
-class DnsTest {
+public class DnsTest {
   private final int port = FreePorts.one();
   private final Feature dns =
       Dns.start(new DnsConfig("127.0.0.1", port, false), Metrics.noop()).orElseThrow();
@@ -83,8 +83,12 @@ class DnsTest {
         Ring.of(new RingOptions(name, 1, false, Duration.ofMinutes(1)), "", Views.NOW, instances));
   }
 
-  @SuppressWarnings("BanJNDI") // the JDK's DNS client asks our own server
   private List<String> ask(String name, String type) throws NamingException {
+    return ask(port, name, type);
+  }
+
+  @SuppressWarnings("BanJNDI") // the JDK's DNS client asks our own server
+  public static List<String> ask(int port, String name, String type) throws NamingException {
     // By default the client waits one second for TCP, and then uses the truncated answer.
     Properties options = new Properties();
     options.setProperty("com.sun.jndi.dns.timeout.initial", "10000");

@@ -10,6 +10,7 @@ import io.ringdaemon.daemon.config.HaConfig;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.feature.pairs.WriteRequests.Series;
 import io.ringdaemon.gossip.wire.SnappyBlock;
+import io.ringdaemon.hatracker.ClusterId;
 import io.ringdaemon.hatracker.ReplicaElections;
 import io.ringdaemon.hatracker.ReplicaElections.Peers;
 import io.ringdaemon.kv.InMemoryKvStore;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The proxy with a real listener, before a receiver that notes what it is sent. Labels and header
@@ -76,6 +78,7 @@ class HaRuntimeTest {
   private HaRuntime proxy;
   private URI address;
   private volatile int status = 204;
+  private volatile String written = "1";
   private volatile CountDownLatch held = new CountDownLatch(0);
 
   @BeforeEach
@@ -117,6 +120,7 @@ class HaRuntimeTest {
                 () ->
                     new HaRuntime(
                         config,
+                        List.of(),
                         world,
                         (tracker, listener, memory) ->
                             new ReplicaElections(
@@ -155,7 +159,9 @@ class HaRuntimeTest {
       Thread.currentThread().interrupt();
     }
     exchange.getResponseHeaders().add("Retry-After", "7");
-    exchange.getResponseHeaders().add("X-Prometheus-Remote-Write-Samples-Written", "1");
+    if (!written.isEmpty()) {
+      exchange.getResponseHeaders().add("X-Prometheus-Remote-Write-Samples-Written", written);
+    }
     if (status == 308) {
       exchange.getResponseHeaders().add("Location", "http://10.0.0.9/write");
     }
@@ -262,6 +268,74 @@ class HaRuntimeTest {
     check(post(WriteFormat.V1, standby), 202, "replica \"a\" is elected");
   }
 
+  private String elected(String cluster) {
+    return proxy.status().orElseThrow().clusters().stream()
+        .filter(it -> it.id().cluster().equals(cluster))
+        .findFirst()
+        .orElseThrow()
+        .replica();
+  }
+
+  /** The elected replica keeps sending {@code ofElected}, until b is elected for the cluster. */
+  private void awaitStandby(String cluster, WriteFormat format, Series... ofElected) {
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(30))
+        .until(
+            () -> {
+              post(format, ofElected);
+              post(WriteFormat.V1, series(cluster, "b"));
+              return elected(cluster).equals("b");
+            });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"V2, 204", "V2, 415", "V2, 400", "V1, 400", "V1, 413"})
+  @Tag("slow")
+  void aReplicaOfWhichNothingIsStoredGivesWay(WriteFormat format, int answer) throws Exception {
+    startProxy(Duration.ofMinutes(1), Duration.ofSeconds(1));
+    post(WriteFormat.V1, series("prod", "a"));
+    status = answer;
+    written = "";
+
+    awaitStandby("prod", format, series("prod", "a"));
+  }
+
+  @Test
+  void aSuccessOfVersion2WithoutCountsIsExplained() throws Exception {
+    written = "";
+    check(post(WriteFormat.V2, series("prod", "a")), 415, "doesn't know remote write 2.0");
+  }
+
+  /** A limit of the receiver hits both replicas, and each change would cost samples. */
+  @Test
+  void aReplicaThatIsRejectedLikeTheOneBeforeItStays() throws Exception {
+    post(WriteFormat.V1, series("prod", "a"));
+    proxy.change(new ClusterId("team", "prod"), "b").toCompletableFuture().join();
+    status = 400;
+    written = "";
+    post(WriteFormat.V1, series("prod", "b"));
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> silence().toMillis() > 200);
+
+    long began = System.nanoTime();
+    post(WriteFormat.V1, series("prod", "b"));
+    assertThat(silence()).isLessThanOrEqualTo(Duration.ofNanos(System.nanoTime() - began));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("slow")
+  void theDaemonsMetricsKeepNoDeadReplicaElected(boolean comeAlone) throws Exception {
+    startProxy(Duration.ofMinutes(1), Duration.ofSeconds(1));
+    post(WriteFormat.V1, series("staging", "a"));
+    Series about =
+        Series.of(1_000, "__name__", DaemonMetrics.ELECTED, "pair", "staging", "server", "a");
+
+    awaitStandby(
+        "staging",
+        WriteFormat.V1,
+        comeAlone ? new Series[] {about} : new Series[] {about, series("prod", "a")});
+  }
+
   private Duration silence() {
     return proxy.status().orElseThrow().clusters().get(0).lastSeen();
   }
@@ -270,6 +344,7 @@ class HaRuntimeTest {
   @Test
   void aReplicaIsSilentOnlyWhileTheReceiverRefusesIt() throws Exception {
     status = 401;
+    written = "";
     post(WriteFormat.V1, series("prod", "a"));
     Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> silence().toMillis() > 200);
     post(WriteFormat.V1, series("prod", "a"));

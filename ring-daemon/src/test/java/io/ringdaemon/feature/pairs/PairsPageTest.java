@@ -25,7 +25,9 @@ class PairsPageTest {
     assertThat(site.page("/").body()).contains("Prometheus pairs");
     assertThat(site.page("/ha").body())
         .contains("(1 silent) Prometheus pairs", "No samples arrive from test.")
-        .contains("<bdi>prod</bdi>", "Elect <bdi>b</bdi>", "7,000");
+        .contains("<bdi>prod</bdi>", "Elect <bdi>b</bdi>", "7,000")
+        .as("a field, where this daemon knows no standby")
+        .containsOnlyOnce("<input name=\"elect\"");
     assertThat(site.page("/ha?q=PROD").body()).contains("t/prod").doesNotContain("t/test");
     assertThat(site.form("/ha", "cluster", "t/prod", "elect", "b").status()).isEqualTo(302);
     assertThat(site.form("/ha", "cluster", "t/test", "forget", "true").status()).isEqualTo(302);

@@ -98,6 +98,7 @@ final class RemoteWriteBench {
             () ->
                 new HaRuntime(
                     config,
+                    List.of(),
                     world,
                     (tracker, listener, memory) ->
                         new ReplicaElections(

@@ -45,6 +45,30 @@ class WriteRequestTest {
             Series.of(2_000, "cluster", "prod", "zone", "z"));
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void theDaemonsMetricsBelongToThePairThatScrapesThem(WriteFormat format) throws Exception {
+    String name = DaemonMetrics.CHANGES + "_total";
+    List<Series> sent =
+        List.of(
+            Series.of(1, "__name__", name, "__replica__", "a", "cluster", "staging", "user", "u"),
+            Series.of(2, "__name__", name, "__replica__", "a", "cluster", "prod"),
+            Series.of(3, "__name__", "up", "__replica__", "a", "cluster", "prod"),
+            Series.of(4, "__name__", name, "__replica__", "a", "cluster", "test"),
+            Series.of(5, "__name__", name, "__replica__", "a", "cluster", "x", "scraped_by", "y"));
+    WriteRequest request = parse(format, WriteRequests.of(format, sent));
+
+    assertThat(request.sources()).containsExactly(new Source("prod", "a"));
+    assertThat(request.content(new Source("prod", "a")).samples).isEqualTo(5);
+    assertThat(WriteRequests.read(format, request.copy(any -> true)))
+        .containsExactly(
+            Series.of(1, "__name__", name, "cluster", "staging", "scraped_by", "prod", "user", "u"),
+            Series.of(2, "__name__", name, "cluster", "prod"),
+            Series.of(3, "__name__", "up", "cluster", "prod"),
+            Series.of(4, "__name__", name, "cluster", "test", "scraped_by", "prod"),
+            Series.of(5, "__name__", name, "cluster", "x", "scraped_by", "y"));
+  }
+
   /** Long lists have longer lengths than what is left of them. */
   @ParameterizedTest
   @EnumSource

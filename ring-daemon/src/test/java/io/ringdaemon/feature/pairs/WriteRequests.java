@@ -135,7 +135,7 @@ public final class WriteRequests {
           labels.add(text(pair, 2, 0));
         }
       } else {
-        for (int i = 0; i < packed.size(); i += 2) {
+        for (int i = 0; i < packed.size(); i += packed.byteAt(i) < 0 ? 2 : 1) { // all below 128
           labels.add(text(fields, 4, packed.byteAt(i) & 0x7F));
         }
       }

@@ -50,8 +50,17 @@ public final class Table<T> {
     }
   }
 
-  /** A button that posts {@code fields} to its page; {@code object} says what it acts on. */
-  public record Action(String verb, String object, boolean destroys, Map<String, String> fields) {}
+  /**
+   * A button that posts {@code fields} to its page; {@code object} says what it acts on.
+   *
+   * @param input the name of a field into which the user types the object; empty if there is none
+   */
+  public record Action(
+      String verb, String object, boolean destroys, Map<String, String> fields, String input) {
+    public Action(String verb, String object, boolean destroys, Map<String, String> fields) {
+      this(verb, object, destroys, fields, "");
+    }
+  }
 
   public record Column(String name, boolean number) {}
 

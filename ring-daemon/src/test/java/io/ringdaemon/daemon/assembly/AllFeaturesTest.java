@@ -2,10 +2,14 @@ package io.ringdaemon.daemon.assembly;
 
 import static io.ringdaemon.daemon.assembly.ReleasedDataTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.LoopbackConfig;
+import io.ringdaemon.daemon.config.ConfigCheck;
+import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.harness.Requests;
+import io.ringdaemon.feature.dns.DnsTest;
 import io.ringdaemon.feature.pairs.WriteRequests;
 import io.ringdaemon.feature.pairs.WriteRequests.Series;
 import io.ringdaemon.web.Finding;
@@ -18,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import javax.naming.NameNotFoundException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,13 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a daemon with all features reports after a restart. */
+/** How the features of one daemon get along, also through a restart. */
 @Tag("slow")
-class RestartProblemsTest {
+class AllFeaturesTest {
   private static final String LEASE = "{\"incarnation\": \"i\", \"lease\": \"10m\"}";
 
   @TempDir Path folder;
   private final int proxy = FreePorts.one();
+  private DaemonConfig config;
   private Daemon daemon;
 
   @AfterEach
@@ -48,7 +54,8 @@ class RestartProblemsTest {
     all.add(
         "ha={enabled: true, listen_address: '127.0.0.1:%d', forward_to: ['http://127.0.0.1:%d']}"
             .formatted(proxy, FreePorts.one()));
-    daemon = Startup.start(LoopbackConfig.of(folder, "one", all.toArray(String[]::new)), false);
+    config = LoopbackConfig.of(folder, "one", all.toArray(String[]::new));
+    daemon = Startup.start(config, false);
   }
 
   private HttpResponse<String> send(String method, String path, String body) throws Exception {
@@ -170,6 +177,32 @@ class RestartProblemsTest {
     assertHealthy();
     assertReplicaIsKnown();
     assertThat(files()).contains("ha.elections").doesNotContain("ha-elections");
+  }
+
+  @Test
+  void aPairThatSharesItsTargetsIsAWarning() throws Exception {
+    Path targets = Files.writeString(folder.resolve("targets.json"), "[]");
+    restart("targets.node.files=['%s']".formatted(targets));
+
+    assertThat(warnings()).anyMatch(it -> it.startsWith("pair_shares_targets"));
+    assertThat(ConfigCheck.warnings(config)).anyMatch(it -> it.contains("lists of targets: node"));
+  }
+
+  @Test
+  void dnsFindsElectionsInAnyCaseAndKnowsTheirParents() throws Exception {
+    int port = FreePorts.one();
+    restart("dns.listen_port=" + port);
+    eventually(() -> assertThat(daemon.loading("Shop.Cart")).isFalse());
+    String candidate = "{\"incarnation\": \"i\", \"lease\": \"10m\", \"address\": \"10.0.0.5:80\"}";
+    eventually(
+        () -> {
+          send("POST", "/api/v1/elections/Shop.Cart/candidates/first", candidate);
+          assertThat(DnsTest.ask(port, "shop.cart.leader", "A")).containsExactly("10.0.0.5");
+        });
+
+    assertThat(DnsTest.ask(port, "cart.leader", "A")).isEmpty();
+    assertThatThrownBy(() -> DnsTest.ask(port, "shop.leader", "A"))
+        .isInstanceOf(NameNotFoundException.class);
   }
 
   @Test
