@@ -17,7 +17,7 @@ from typing import NamedTuple
 from urllib.parse import quote
 
 from network import ROOT, SWITCH, Host, begin
-from referee_cluster import BrokenPromise, check_logs, say, warnings_in
+from referee_cluster import BrokenPromise, check_logs, problems_in, say, warnings_in
 from referee_host import RefereeHost
 from waiting import until
 
@@ -54,6 +54,7 @@ class Replica(RefereeHost):
     def __init__(self, pair: str, replica: str) -> None:
         super().__init__()
         self.pair, self.replica = pair, replica
+        self.scheduling = ["nice", "-n", "-5"]  # other work on the machine must not pass for a fault
 
     def run_prometheus(self) -> None:
         pair = manual("prometheus-ha.md", "yml").replace("cluster: prod, __replica__: a", f"cluster: {self.pair}, __replica__: {self.replica}")
@@ -129,12 +130,19 @@ class Pairs:
         for host in (*self._hosts, self._receiver):
             host.repair()
         since = time.time() + INTERVAL
-        until("the daemons are healthy", lambda: all((health := it.get("/health")) and not warnings_in(health) for it in self._hosts), pause=1)
+        try:
+            until("the daemons are healthy", lambda: not self._problems(), pause=1)
+        except TimeoutError as late:
+            raise BrokenPromise("\n".join([str(late), *self._problems()])) from late
         until("the daemons agree", lambda: all(len(elected := {it.elected(pair) for it in self._hosts}) == 1 and all(elected) for pair in PAIRS), pause=1)
         until("both pairs write", lambda: {it.pair for it in self._series(30) if it.times[-1] > since} == set(PAIRS), pause=1)
         if exits := [it for host in self._hosts for it in host.own_exits()]:
             raise BrokenPromise("\n".join(exits))
         check_logs()
+
+    def _problems(self) -> list[str]:
+        answers = {host.name: host.get("/health") for host in self._hosts}
+        return [f"{name}: {problem}" for name, health in answers.items() for problem in (problems_in(health) if health else ["no answer"])]
 
     def _lose_elected(self, fault: Callable[[Replica], object], may_double: bool = False) -> None:
         """The other pair keeps scraping its daemons, whose metrics name this pair too."""

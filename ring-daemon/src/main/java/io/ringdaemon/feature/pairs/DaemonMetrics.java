@@ -1,8 +1,6 @@
 package io.ringdaemon.feature.pairs;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -23,25 +21,41 @@ final class DaemonMetrics {
    */
   static final String SENDER_LABEL = "scraped_by";
 
-  private static final List<byte[]> NAMES =
-      Stream.of(CHANGES + "_total", DUPLICATES + "_total", LAST_SEEN, ELECTED)
-          .map(name -> name.getBytes(StandardCharsets.UTF_8))
-          .toList();
+  private record Mark(String label, String value) {}
+
+  /**
+   * The alert of docs/monitoring/alerts.yml passes their label on to Prometheus's series ALERTS.
+   */
+  private static final Mark[] MARKS = {
+    new Mark("__name__", CHANGES + "_total"),
+    new Mark("__name__", DUPLICATES + "_total"),
+    new Mark("__name__", LAST_SEEN),
+    new Mark("__name__", ELECTED),
+    new Mark("alertname", "PrometheusReplicaFlaps"),
+  };
 
   private DaemonMetrics() {}
 
-  static boolean isName(String metric) {
-    byte[] bytes = metric.getBytes(StandardCharsets.UTF_8);
-    return isName(bytes, 0, bytes.length);
+  static boolean isOne(Map<String, String> labels) {
+    return Stream.of(MARKS).anyMatch(mark -> mark.value.equals(labels.get(mark.label)));
   }
 
-  /** Whether these bytes are the name of one. It is asked for each series, so it copies nothing. */
-  static boolean isName(byte[] bytes, int from, int to) {
-    for (byte[] name : NAMES) {
-      if (name.length == to - from && Arrays.equals(bytes, from, to, name, 0, name.length)) {
+  /** Whether only they have this label. It is asked for each label, so it copies nothing. */
+  static boolean isMark(byte[] bytes, int nameFrom, int nameTo, int valueFrom, int valueTo) {
+    for (Mark mark : MARKS) {
+      if (isText(mark.value, bytes, valueFrom, valueTo)
+          && isText(mark.label, bytes, nameFrom, nameTo)) {
         return true;
       }
     }
     return false;
+  }
+
+  private static boolean isText(String ascii, byte[] bytes, int from, int to) {
+    boolean same = ascii.length() == to - from;
+    for (int i = from; same && i < to; i++) {
+      same = bytes[i] == ascii.charAt(i - from);
+    }
+    return same;
   }
 }

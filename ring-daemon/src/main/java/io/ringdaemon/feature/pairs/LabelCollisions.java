@@ -84,7 +84,7 @@ final class LabelCollisions {
       Source labeled = request.sourceOf(row);
       if (senders.size() == 1
           && !senders.contains(labeled)
-          && !DaemonMetrics.isName(metric(series))) {
+          && !DaemonMetrics.isOne(series.labels())) {
         note(series, senders.iterator().next(), labeled, began);
       }
     }

@@ -25,7 +25,6 @@ abstract class WriteRequest {
 
   private static final int MAX_SOURCES = 1_000;
   private static final int MAX_DAEMON_SERIES = 10_000;
-  private static final byte[] METRIC_LABEL = "__name__".getBytes(StandardCharsets.UTF_8);
   private static final int SMALL_TABLE = 256 << 10;
 
   // Columns of a series: its bytes, its source, the bytes left out of it, and the list around them.
@@ -224,9 +223,7 @@ abstract class WriteRequest {
 
   /** Is shown each label that tells neither the cluster nor the replica. */
   final void onOtherLabel(int nameFrom, int nameTo, int valueFrom, int valueTo) {
-    if (Arrays.equals(bytes, nameFrom, nameTo, METRIC_LABEL, 0, METRIC_LABEL.length)) {
-      isDaemonMetric = DaemonMetrics.isName(bytes, valueFrom, valueTo);
-    }
+    isDaemonMetric |= DaemonMetrics.isMark(bytes, nameFrom, nameTo, valueFrom, valueTo);
   }
 
   final boolean isClusterLabel(int from, int to) {

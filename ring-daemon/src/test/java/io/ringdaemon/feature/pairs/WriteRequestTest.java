@@ -7,12 +7,16 @@ import io.ringdaemon.feature.pairs.WriteRequest.Labels;
 import io.ringdaemon.feature.pairs.WriteRequest.Source;
 import io.ringdaemon.feature.pairs.WriteRequests.Series;
 import io.ringdaemon.kv.MalformedValueException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -67,6 +71,25 @@ class WriteRequestTest {
             Series.of(3, "__name__", "up", "cluster", "prod"),
             Series.of(4, "__name__", name, "cluster", "test", "scraped_by", "prod"),
             Series.of(5, "__name__", name, "cluster", "x", "scraped_by", "y"));
+  }
+
+  /** Found by the referee: it elected a replica of one pair for the other. */
+  @Test
+  void theShippedAlertsWithALabelClusterAreNoSignOfLife() throws Exception {
+    List<String> alerts =
+        Stream.of(Files.readString(Path.of("../docs/monitoring/alerts.yml")).split("- alert: ", -1))
+            .skip(1)
+            .filter(rule -> rule.contains("$labels.cluster"))
+            .map(rule -> rule.lines().findFirst().orElseThrow())
+            .toList();
+    assertThat(alerts).isNotEmpty();
+    for (String alert : alerts) {
+      Series firing =
+          Series.of(
+              1, "__name__", "ALERTS", "__replica__", "a", "alertname", alert, "cluster", "prod");
+      WriteRequest request = parse(WriteFormat.V1, WriteRequests.v1(List.of(firing)));
+      assertThat(request.content(new Source("prod", "a")).isSignOfLife).as(alert).isFalse();
+    }
   }
 
   /** Long lists have longer lengths than what is left of them. */
