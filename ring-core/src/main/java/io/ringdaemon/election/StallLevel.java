@@ -4,7 +4,7 @@ import io.ringdaemon.ring.Instance;
 
 /**
  * How much a daemon has stood still lately, see {@link StallBudget}. It announces that in the
- * {@code versions} of its instance, so the order is part of a format (docs/dev/formats.md).
+ * {@code versions} of its instance, so the numbers are part of a format (docs/dev/formats.md).
  */
 enum StallLevel {
   /** Also every older daemon, because it announces nothing. */
@@ -17,7 +17,7 @@ enum StallLevel {
   static final long COMPONENT = 0x7374616cL;
 
   long number() {
-    return ordinal();
+    return this == STEADY ? 0 : this == UNSTEADY ? 1 : 2;
   }
 
   static StallLevel of(Instance instance) {
