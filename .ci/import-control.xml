@@ -336,6 +336,7 @@
     </file>
     <subpackage name="etcd">
       <file name="EtcdLoader">
+        <allow class="io.ringdaemon.daemon.process.Updates"/>
         <allow class="java.io.File"/>
         <allow pkg="java.net"/>
       </file>

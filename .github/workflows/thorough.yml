@@ -15,8 +15,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, jdks, stalls, upgrades, seeds, nodes, mesh, networks, size, daemons, referee, weights, two, five, locks, etcd, consul, etcd-tls, votes, paths, jobs, spring, node, targets, routing, fuzz, interop, clients, packages, chart]
+        part: [tests, jdks, stalls, upgrades, seeds, nodes, mesh, networks, size, daemons, referee, weights, two, five, locks, etcd, consul, etcd-tls, etcd-one, pairs, votes, paths, jobs, spring, node, targets, routing, fuzz, interop, clients, packages, java, chart]
         include:
+          - {part: java, packages: systemd}
           - {part: jobs, packages: cron}
           - {part: targets, packages: victoria-metrics}
           - {part: routing, packages: bind9-dnsutils dnsmasq-base unbound}

@@ -56,16 +56,23 @@ final class Journal {
       } else if (instance != null) {
         add(new Event(now, "joined", instance.id(), "joined"));
       } else if (old != null) {
-        boolean left = old.state() == InstanceState.LEAVING;
-        add(
-            new Event(
-                now,
-                left ? "left" : "forgotten",
-                old.id(),
-                left ? "left the ring" : "was removed"));
+        add(removal(old, now));
       }
     }
     return changed;
+  }
+
+  /**
+   * The ring doesn't say who has removed an instance. One that was up has most often done so
+   * itself: it withdraws to register again, or its LEAVING never arrived here.
+   */
+  private static Event removal(Instance old, Instant now) {
+    if (old.state() == InstanceState.LEAVING) {
+      return new Event(now, "left", old.id(), "left the ring");
+    }
+    return old.health().healthy()
+        ? new Event(now, "left", old.id(), "is no longer in the ring")
+        : new Event(now, "forgotten", old.id(), "was removed");
   }
 
   private boolean compare(Instance before, Instance after, Instant now) {

@@ -59,6 +59,7 @@ public enum ProblemCode {
 
   // These are only ever notices.
   UNEVEN_LAYOUT(Scope.RING),
+  JAVA_REPLACED(Scope.NODE),
   NO_VOTERS(Scope.RING),
   PAUSED(Scope.RING),
   INFO(Scope.RING);

@@ -246,6 +246,11 @@ public final class Daemon implements Service {
     return node.httpAddress();
   }
 
+  /** Where people find its pages. */
+  String url() {
+    return HttpFront.url(node);
+  }
+
   /** {@code host:port} that peers use, or {@code off}. */
   public String gossipAddress() {
     return node.gossip().map(it -> it.mesh().self().address()).orElse("off");

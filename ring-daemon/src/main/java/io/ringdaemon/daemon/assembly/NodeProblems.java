@@ -7,6 +7,7 @@ import io.ringdaemon.daemon.runtime.PlainProblems;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ final class NodeProblems {
   private final HttpCredentials credentials;
   private final Optional<RotationWatch> rotation;
   private final Reloads reloads;
+  private final ReplacedJava java = new ReplacedJava(Path.of(System.getProperty("java.home")));
   private volatile String hiddenRings = "";
 
   NodeProblems(
@@ -67,6 +69,7 @@ final class NodeProblems {
               ProblemCode.RINGS_MISSING, hiddenRings, "Their problems aren't reported here.", ""));
     }
     sharedNames.stream().map(NodeProblems::sharedName).forEach(found::add);
+    java.notice().ifPresent(found::add);
     return found;
   }
 

@@ -43,7 +43,7 @@ public final class Reloads {
   private volatile String refusedReload = "";
   private volatile List<String> awaitRestart = List.of(); // options
   private volatile Optional<Finding> unreadFile = Optional.empty();
-  private volatile Optional<Finding> publicFile = Optional.empty();
+  private volatile List<Finding> ofFiles = List.of();
   private volatile Supplier<CompletionStage<String>> reloader =
       () -> refuseReload(List.of("the daemon is still starting"));
 
@@ -151,9 +151,12 @@ public final class Reloads {
     unreadFile = finding;
   }
 
-  /** Shows that every user can read a secret in the file, or no longer. Any thread. */
-  public void reportPublicFile(Optional<Finding> finding) {
-    publicFile = finding;
+  /**
+   * Shows what is wrong with the files themselves, such as a secret that every user can read. Any
+   * thread.
+   */
+  public void reportFiles(List<Finding> findings) {
+    ofFiles = findings;
   }
 
   Optional<Feature.Summary> summary() {
@@ -172,7 +175,7 @@ public final class Reloads {
               "Restart it: systemctl restart ring-daemon"));
     }
     unreadFile.ifPresent(findings::add);
-    publicFile.ifPresent(findings::add);
+    findings.addAll(ofFiles);
     return findings.isEmpty()
         ? Optional.empty()
         : Optional.of(new Feature.Summary("Configuration file", "/config", findings));

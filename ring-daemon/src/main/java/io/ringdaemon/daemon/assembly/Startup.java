@@ -103,11 +103,12 @@ public final class Startup {
       Daemon daemon = startup.startParts(bootstrap);
       LOG.log(
           Level.INFO,
-          "started node={0} http={1} gossip={2} rings={3}",
+          "started node={0} http={1} gossip={2} rings={3} page={4}/ring",
           config.nodeName(),
           daemon.httpAddress(),
           daemon.gossipAddress(),
-          String.join(",", config.rings().keySet()));
+          String.join(",", config.rings().keySet()),
+          daemon.url());
       return daemon;
     } catch (RuntimeException failed) {
       startup.parts.stop();

@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.config.ConfigCheck;
+import io.ringdaemon.daemon.config.ConfigFolder;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.ConfigText;
 import io.ringdaemon.daemon.config.DaemonConfig;
@@ -65,6 +66,13 @@ final class ConfigCommand extends CliCommand {
     private Path file;
 
     @Option(
+        names = "--config.dir",
+        paramLabel = "FOLDER",
+        description =
+            "Also read this folder's *.yaml files. Default for the package's file: its conf.d.")
+    private Optional<Path> folder = Optional.empty();
+
+    @Option(
         names = "--config.expand-env",
         description = "Replace $${VAR} and $${VAR:default} in the file.")
     private boolean expandEnv;
@@ -78,19 +86,28 @@ final class ConfigCommand extends CliCommand {
 
     @Override
     public Integer call() {
-      var sources = new ConfigSources(Optional.of(file), expandEnv, List.of(), ShorthandFlags.NONE);
+      var sources =
+          new ConfigSources(
+                  Optional.of(file),
+                  folder.map(ConfigFolder::new),
+                  expandEnv,
+                  List.of(),
+                  ShorthandFlags.NONE)
+              .asService();
       DaemonConfig config = sources.resolve(System.getenv());
       ConfigCheck.refuseUnstartable(config);
-      checkAsDaemonUser(config);
+      checkAsDaemonUser(sources, config);
+      ConfigFolder.unread(sources)
+          .ifPresent(it -> err().println("ring-daemon: warning: " + it.what() + " " + it.action()));
       ConfigCheck.warnings(config)
           .forEach(warning -> err().println("ring-daemon: warning: " + warning));
       err().print(MissingOptions.advice(sources, System.getenv()));
       err().flush();
-      out().println(file + ": OK");
+      sources.files().forEach(read -> out().println(read + ": OK"));
       return ExitCode.OK;
     }
 
-    private void checkAsDaemonUser(DaemonConfig config) {
+    private void checkAsDaemonUser(ConfigSources sources, DaemonConfig config) {
       if (!System.getProperty("user.name").equals("root")) {
         if (asUser.isPresent()) {
           throw new ParameterException(commandLine(), "Only root can use --as-user.");
@@ -101,7 +118,7 @@ final class ConfigCommand extends CliCommand {
         Optional<DaemonUser> user =
             asUser.isPresent() ? asUser.map(DaemonUser::named) : DaemonUser.ofService(file, config);
         if (user.isPresent()) {
-          user.get().refuseUnusable(file, config);
+          user.get().refuseUnusable(sources.files(), config);
         }
       } catch (IOException failed) {
         String why = "check what the daemon's user may read: " + failed.getMessage();
@@ -154,7 +171,11 @@ final class ConfigCommand extends CliCommand {
         return Defaults.TEXT;
       }
       DaemonConfig resolved = config.resolve();
-      return form.difference ? ConfigText.difference(resolved) : ConfigText.whole(resolved);
+      List<String> origins = config.sources(List.of()).asService().origins(System.getenv());
+      return (form.difference ? ConfigText.difference(resolved) : ConfigText.whole(resolved))
+          + (origins.isEmpty()
+              ? ""
+              : "\n# Where each value is written:\n#   " + String.join("\n#   ", origins) + "\n");
     }
   }
 }

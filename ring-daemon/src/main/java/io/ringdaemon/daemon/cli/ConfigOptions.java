@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.daemon.config.ConfigFolder;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.ShorthandFlags;
@@ -13,6 +14,12 @@ import picocli.CommandLine.Option;
 final class ConfigOptions {
   @Option(names = "--config.file", paramLabel = "FILE", description = "Configuration file (YAML).")
   private Optional<Path> file = Optional.empty();
+
+  @Option(
+      names = "--config.dir",
+      paramLabel = "FOLDER",
+      description = "Also read this folder's *.yaml files, in the order of their names.")
+  private Optional<Path> folder = Optional.empty();
 
   @Option(
       names = "--config.expand-env",
@@ -61,7 +68,7 @@ final class ConfigOptions {
   private Optional<String> dataDir = Optional.empty();
 
   DaemonConfig resolve() {
-    return sources(List.of()).resolve(System.getenv());
+    return sources(List.of()).asService().resolve(System.getenv());
   }
 
   /** {@code more} as further {@code --set}. */
@@ -69,6 +76,6 @@ final class ConfigOptions {
     var all = new ArrayList<>(sets);
     all.addAll(more);
     var flags = new ShorthandFlags(nodeName, bind, advertise, join, http, dataDir);
-    return new ConfigSources(file, expandEnv, all, flags);
+    return new ConfigSources(file, folder.map(ConfigFolder::new), expandEnv, all, flags);
   }
 }

@@ -10,6 +10,7 @@ import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Ticker;
 import io.ringdaemon.daemon.local.Journal;
 import io.ringdaemon.daemon.local.LogLevel;
+import io.ringdaemon.daemon.process.Updates;
 import io.ringdaemon.daemon.setup.InitCommand;
 import io.ringdaemon.daemon.setup.RotateCommand;
 import io.ringdaemon.feature.drain.DrainCommand;
@@ -159,6 +160,7 @@ public final class Main extends CliCommand {
       System.exit(ExitCode.USAGE);
     }
     boolean runs = args.length > 0 && args[0].equals("run");
+    Updates.prepare(runs || (args.length > 0 && args[0].equals("attach")));
     if (runs) {
       shortenNameCache();
     }

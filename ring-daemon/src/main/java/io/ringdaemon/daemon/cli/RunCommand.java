@@ -141,7 +141,9 @@ final class RunCommand extends CliCommand {
     stop.watch();
     var reload = new ReloadOnSignal(configuration, resolved);
     reload.watch();
-    atStart.file().ifPresent(file -> new ConfigFileWatch(file, configuration).start(reload));
+    if (atStart.file().isPresent() || atStart.folder().isPresent()) {
+      new ConfigFileWatch(atStart, configuration).start(reload);
+    }
     Optional<DaemonConfig> next = Optional.of(resolved);
     while (next.isPresent()) {
       Daemon daemon = start(next.get(), bootstrap);

@@ -14,8 +14,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Joins layers of options to a whole configuration: later layers win, option by option; lists are
- * replaced, an option without a value is as if unwritten. Rings that a layer names replace the
- * implicit {@code default} ring.
+ * replaced unless the {@link Layer} appends, an option without a value is as if unwritten. Rings
+ * that a layer names replace the implicit {@code default} ring.
  */
 final class ConfigTree {
   private static final String RINGS = "rings";
@@ -25,13 +25,20 @@ final class ConfigTree {
 
   private ConfigTree() {}
 
-  static DaemonConfig bind(List<Layer> layers) {
+  /** All that the layers have written, without defaults. */
+  static Layer join(List<Layer> layers) {
     Layer written = Layer.empty();
     for (Layer layer : layers) {
-      Layer plain = AdminApiBlock.rewritten(layer, written.options());
+      Layer rewritten = AdminApiBlock.rewritten(layer, written.options());
+      Layer plain = layer.appends() ? rewritten.after(written.options()) : rewritten;
       merge(written.options(), plain.options());
       written.origins().putAll(plain.origins());
     }
+    return written;
+  }
+
+  static DaemonConfig bind(List<Layer> layers) {
+    Layer written = join(layers);
     Layer whole = new Layer(withDefaults(written.options()), written.origins());
     List<BindFailure> failures = new ArrayList<>();
     completeLists(whole, failures);

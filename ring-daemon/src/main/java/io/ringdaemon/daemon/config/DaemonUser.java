@@ -100,17 +100,19 @@ public record DaemonUser(
   }
 
   /**
-   * Throws a {@link ConfigException} with every file that this user can't use: {@code file} unless
-   * it is staged, and those that its content {@code config} names. Needs root. Blocks.
+   * Throws a {@link ConfigException} with every file that this user can't use: those that were
+   * {@code read} unless the first is staged, and those that their content {@code config} names.
+   * Needs root. Blocks.
    *
    * @throws IOException if no process can be started as this user
    */
-  public void refuseUnusable(Path file, DaemonConfig config) throws IOException {
+  public void refuseUnusable(List<Path> read, DaemonConfig config) throws IOException {
     List<NeededFile> files = new ArrayList<>(NeededFile.of(config));
     List<String> become = become();
-    Path whole = file.toAbsolutePath().normalize();
-    if (!isStaged(whole, become)) {
-      files.add(0, new NeededFile("configuration", whole, false));
+    List<Path> whole = read.stream().map(it -> it.toAbsolutePath().normalize()).toList();
+    if (!isStaged(whole.get(0), become)) {
+      files.addAll(
+          0, whole.stream().map(it -> new NeededFile("configuration", it, false)).toList());
     }
     List<String> problems = new ArrayList<>();
     for (NeededFile needed : files) {

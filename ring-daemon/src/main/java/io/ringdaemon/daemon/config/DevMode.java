@@ -45,7 +45,7 @@ public final class DevMode {
             sets.add('"' + String.join("\".\"", path) + "\"=" + value);
           }
         });
-    return new ConfigSources(given.file(), given.expandEnv(), sets, given.flags());
+    return new ConfigSources(given.file(), given.folder(), given.expandEnv(), sets, given.flags());
   }
 
   private static void refuseIf(boolean given, String what) {

@@ -35,6 +35,25 @@ final class Origins {
     return List.copyOf(byPath.values()).indexOf(of(path));
   }
 
+  /** The same origins after {@code count} elements were put at the start of a list. */
+  Origins shifted(JsonPointer list, int count) {
+    Origins shifted = new Origins();
+    String prefix = list + "/";
+    byPath.forEach(
+        (path, origin) -> {
+          if (path.toString().startsWith(prefix)) {
+            JsonPointer element =
+                JsonPointer.compile(path.toString().substring(prefix.length() - 1));
+            shifted.put(
+                list.appendIndex(element.getMatchingIndex() + count).append(element.tail()),
+                origin);
+          } else {
+            shifted.put(path, origin);
+          }
+        });
+    return shifted;
+  }
+
   /** What was said about {@code from} and below now holds for {@code to}. */
   void copy(JsonPointer from, JsonPointer to) {
     for (var entry : new LinkedHashMap<>(byPath).entrySet()) {

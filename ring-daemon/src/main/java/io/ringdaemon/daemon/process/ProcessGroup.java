@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -166,12 +167,38 @@ public final class ProcessGroup {
       }
       return kill.waitFor(1, TimeUnit.SECONDS) && kill.exitValue() == 0;
     } catch (IOException noProcess) {
-      process.destroyForcibly(); // no further process can be made: at least the leader goes
-      return process.isAlive();
+      return sendWithoutShell(name, targets.get());
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       return true;
     }
+  }
+
+  /**
+   * For when no process can be started. Java can signal only single processes, and only with TERM
+   * or KILL. So INT and QUIT become TERM, and other signals are lost.
+   */
+  private boolean sendWithoutShell(String name, String targets) {
+    List<String> pids = new ArrayList<>(List.of(targets.split(" ", -1)));
+    String group = Long.toString(process.pid());
+    if (pids.remove("-" + group)) {
+      members().stream().filter(it -> it.group().equals(group)).forEach(it -> pids.add(it.pid()));
+      if (process.isAlive()) { // there may be no /proc, or no group yet
+        pids.add(group);
+      }
+    }
+    pids.remove("none");
+    boolean reached = false;
+    for (String pid : Set.copyOf(pids)) {
+      Optional<ProcessHandle> target = ProcessHandle.of(Long.parseLong(pid));
+      reached |=
+          switch (name) {
+            case "KILL" -> target.filter(ProcessHandle::destroyForcibly).isPresent();
+            case "TERM", "INT", "QUIT" -> target.filter(ProcessHandle::destroy).isPresent();
+            default -> target.isPresent();
+          };
+    }
+    return reached;
   }
 
   /** Waits up to {@code limit} until nobody is left; whether that is so. */

@@ -97,9 +97,10 @@ final class HostChange {
 
   /**
    * For a host of this cluster. Its own configuration, not the token, says who votes. {@code
-   * joining}: another name, address or key is tried first.
+   * joining}: another name, address or key is tried first. {@code keepsEdits}: the options were
+   * read from the file, so they are nothing new for it even if somebody has edited them.
    */
-  void update(boolean joining) throws IOException {
+  void update(boolean joining, boolean keepsEdits) throws IOException {
     Optional<DaemonConfig> present = presentConfig();
     node =
         node.withSignIn(
@@ -110,6 +111,9 @@ final class HostChange {
         node.with(files.shared().orElse(node.cluster().shared()))
             .withSeeds(files.seeds().isEmpty() ? node.cluster().seeds() : files.seeds());
     files.equate(NodeSetup.CONFIG, repeated.earlierConfigurations(), repeated.configuration());
+    if (keepsEdits) {
+      files.acceptEdits(NodeSetup.CONFIG, repeated.configuration());
+    }
     changes = files.changes(repeated.files(), force);
     boolean reconfigures = isChanged(NodeSetup.CONFIG);
     node = node.with(present.flatMap(SharedOptions::of).orElse(repeated.cluster().shared()));

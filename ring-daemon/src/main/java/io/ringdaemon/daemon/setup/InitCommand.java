@@ -1,5 +1,7 @@
 package io.ringdaemon.daemon.setup;
 
+import io.ringdaemon.daemon.config.ConfigException;
+import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.HostName;
 import io.ringdaemon.daemon.config.NewAddress;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -34,14 +37,14 @@ import picocli.CommandLine.Parameters;
     name = "init",
     customSynopsis = {
       "ring-daemon init --hosts=HOST,... | --store=URL | --join [OPTIONS]",
-      "       ring-daemon init --print-token | --renew-certificate [OPTIONS]"
+      "       ring-daemon init --keep | --print-token | --renew-certificate [OPTIONS]"
     },
     description = {
       "Set up a protected cluster, or join one",
       "",
       "Writes the configuration, a key for gossip and accounts for HTTP, and restarts the service."
           + " Use --hosts on the first host, or --store if you run etcd or Consul: it prints a token. Use --join on the others. If it fails,"
-          + " the host stays as it was. It can be repeated with the same options, and with more or fewer --hosts."
+          + " the host stays as it was. It can be repeated with the same options or with --keep, and with more or fewer --hosts."
     },
     footer = {
       "",
@@ -128,11 +131,23 @@ public final class InitCommand extends CliCommand {
       description = "Replace edited files, or leave this host's cluster for another.")
   private boolean force;
 
+  @Option(
+      names = "--keep",
+      description =
+          "Keep this host's name, address, port, --witness and --open-pages, unless they are given. Alone, it changes only these.")
+  private boolean keep;
+
   @Mixin private StoreFlags store = new StoreFlags();
 
   /** Only to refuse them without showing them. */
   @Parameters(hidden = true)
   private List<String> arguments = List.of();
+
+  /** As given, and with --keep completed from the host's file. */
+  private HostOptions host = HostOptions.NONE;
+
+  /** Whether --keep leaves all of them as the file has them. */
+  private boolean keepsAll;
 
   @Override
   public Integer call() {
@@ -161,7 +176,13 @@ public final class InitCommand extends CliCommand {
         arguments.isEmpty(),
         "init takes no arguments. Give the token on standard input, where other users can't see it, and separate --hosts with commas.");
     require(
-        Stream.of(!hosts.isEmpty(), store.hasUrl() && !join, join, printToken, renewCertificate)
+        Stream.of(
+                    !hosts.isEmpty(),
+                    store.hasUrl() && !join,
+                    join,
+                    printToken,
+                    renewCertificate,
+                    isKeepAlone())
                 .filter(given -> given)
                 .count()
             == 1,
@@ -175,6 +196,63 @@ public final class InitCommand extends CliCommand {
         httpPort.orElse(1) > 0 && httpPort.orElse(1) <= 65_535, "--http-port must be 1 to 65535.");
   }
 
+  private boolean isKeepAlone() {
+    return keep && hosts.isEmpty() && !store.hasUrl() && !join && !printToken && !renewCertificate;
+  }
+
+  /** Empty on a new host. A broken file only matters if its options are to be kept. */
+  private Optional<HostOptions> presentOptions(Installation installation) throws IOException {
+    try {
+      return new SetupFiles(installation).isSetUp()
+          ? Optional.of(HostOptions.read(installation.dir()))
+          : Optional.empty();
+    } catch (ConfigException | CommandFailure broken) {
+      if (keep) {
+        throw new CommandFailure(
+            ExitCode.NO,
+            "Can't read the options to keep. Correct the file, or leave out --keep: "
+                + broken.getMessage());
+      }
+      return Optional.empty();
+    }
+  }
+
+  private JoinToken cluster(Installation installation, boolean keepsOptions) throws IOException {
+    if (isKeepAlone()) {
+      new SetupFiles(installation).requireSetUp();
+      return NodeSetup.readToken(installation.dir()).withOpenPages(host.openPages());
+    }
+    if (!join) {
+      return ownToken(installation);
+    }
+    JoinToken token = givenToken();
+    return token.withOpenPages(host.openPages() || (token.openPages() && !keepsOptions));
+  }
+
+  /** Says what has become of options that the operator may have meant to stay. */
+  private void reportLostOptions(Path dir, HostOptions given, Optional<HostOptions> before) {
+    try {
+      before
+          .map(it -> given.dropped(it, HostOptions.read(dir)))
+          .orElse(List.of())
+          .forEach(
+              it ->
+                  warn(
+                      "Turned off %s, because this init doesn't repeat it. To keep a host's options, use --keep."
+                          .formatted(it)));
+      ConfigSources.withFolderBeside(dir.resolve(NodeSetup.CONFIG))
+          .overrides(Map.of())
+          .forEach(this::warn);
+    } catch (ConfigException broken) {
+      warn(broken.problems().get(0));
+    }
+  }
+
+  private void warn(String text) {
+    err().println("ring-daemon: Warning: " + text);
+    err().flush();
+  }
+
   private void require(boolean met, String otherwise) {
     if (!met) {
       throw new ParameterException(commandLine(), Printable.text(otherwise));
@@ -182,7 +260,11 @@ public final class InitCommand extends CliCommand {
   }
 
   private void setUp(Installation installation) throws IOException {
-    String name = nodeName.or(HostName::find).orElse("");
+    var given = new HostOptions(nodeName, address, httpPort, witness, openPages);
+    Optional<HostOptions> before = presentOptions(installation);
+    host = before.filter(any -> keep).map(given::over).orElse(given);
+    keepsAll = keep && before.equals(Optional.of(host));
+    String name = host.nodeName().or(HostName::find).orElse("");
     require(
         name.matches("[A-Za-z0-9][\\w.-]{0,127}"),
         "Invalid node name \"%s\": give --node-name up to 128 letters, digits, '.', '_' and '-'."
@@ -191,9 +273,9 @@ public final class InitCommand extends CliCommand {
         GoDuration.parse(wait.orElse("0s"))
             .filter(time -> !time.isNegative() && time.compareTo(MAX_WAIT) <= 0);
     require(patience.isPresent(), "Invalid --wait: use a duration up to 24h, such as 10m.");
-    JoinToken cluster = join ? givenToken() : ownToken(installation);
+    JoinToken cluster = cluster(installation, keep && before.isPresent());
     require(
-        !witness || cluster.store().isEmpty(),
+        !host.witness() || cluster.store().isEmpty(),
         "A cluster in a store has no voters, so it needs no --witness.");
     long end = System.nanoTime() + patience.orElseThrow().toNanos();
     Interruption.guard(
@@ -215,6 +297,7 @@ public final class InitCommand extends CliCommand {
             }
           }
         });
+    reportLostOptions(installation.dir(), given, before);
   }
 
   private void attempt(
@@ -238,8 +321,8 @@ public final class InitCommand extends CliCommand {
             : cluster.seeds();
     Address own =
         cluster.store().isPresent()
-            ? addresses.ownBeside(address, cluster.store().get(), seeds)
-            : addresses.own(address, join ? seeds : HostAddresses.parse(hosts), join);
+            ? addresses.ownBeside(host.address(), cluster.store().get(), seeds)
+            : addresses.own(host.address(), joins() ? seeds : HostAddresses.parse(hosts), joins());
     var node =
         new NodeSetup(
             cluster.withSeeds(seeds),
@@ -248,18 +331,18 @@ public final class InitCommand extends CliCommand {
             name,
             own,
             !addresses.isOwn(own),
-            httpPort.orElse(HTTP_PORT),
-            witness);
-    if (join) {
+            host.httpPort().orElse(HTTP_PORT),
+            host.witness());
+    if (joins()) {
       greetSeeds(node, entering && !last);
     } else if (entering && cluster.store().isEmpty()) {
       refuseSecondCluster(node, files);
     }
     var change = new HostChange(installation, files, node, force, interruption);
     if (entering) {
-      change.enter(join);
+      change.enter(joins());
     } else {
-      change.update(join);
+      change.update(joins(), keepsAll && (cluster.store().isEmpty() || isKeepAlone()));
     }
     if (change.optionsUnconfirmed()) {
       err()
@@ -268,7 +351,7 @@ public final class InitCommand extends CliCommand {
       err().flush();
     }
     new NextSteps(change.node(), installation.isService(), out())
-        .print(change.changes(), files.notes(), join);
+        .print(change.changes(), files.notes(), joins());
     List<String> voters = change.node().cluster().ring().voters();
     if (!hosts.isEmpty()) {
       HostAddresses.missing(voters, HostAddresses.parse(hosts))
@@ -290,16 +373,15 @@ public final class InitCommand extends CliCommand {
       SetupFiles files,
       Interruption interruption)
       throws IOException {
-    StoreTrial.Found found = StoreTrial.run(wanted, join, interruption);
-    if (join && found.peers().isEmpty() && (entering || !files.wasSetUpWith(wanted))) {
+    StoreTrial.Found found = StoreTrial.run(wanted, joins(), interruption);
+    if (joins() && found.peers().isEmpty() && (entering || !files.wasSetUpWith(wanted))) {
       throw TrialJoin.notYet(
           "No daemon has written its address below %s in %s.".formatted(wanted.key(), wanted));
     }
-    if (entering && !join) {
+    if (entering && !joins()) {
       refuseUsedKey(wanted, found, name);
     }
-    found.warnings().forEach(warning -> err().println("ring-daemon: Warning: " + warning));
-    err().flush();
+    found.warnings().forEach(this::warn);
     return found.peers();
   }
 
@@ -332,7 +414,7 @@ public final class InitCommand extends CliCommand {
     if (files.isSetUp() && !force) {
       throw new CommandFailure(
           ExitCode.NO,
-          join
+          joins()
               ? ("This host belongs to another cluster (%s) than the token (%s). If the token's host was installed anew, make that one join with this host's token."
                       + " Only to move this host, which sets its jobs and votes aside, add --force.")
                   .formatted(files.label(), cluster.label())
@@ -404,14 +486,15 @@ public final class InitCommand extends CliCommand {
               files.label(),
               secrets.get(),
               given.withOptionsOf(own.resolve(NodeSetup.CONFIG)),
-              openPages)
-          : adopting.apply(JoinToken.create(given, openPages));
+              host.openPages())
+          : adopting.apply(JoinToken.create(given, host.openPages()));
     }
     List<String> listed = HostAddresses.parse(hosts);
     if (!files.isSetUp() || !isOwnCluster(listed, files, own)) {
-      return adopting.apply(JoinToken.create(listed, openPages));
+      return adopting.apply(JoinToken.create(listed, host.openPages()));
     }
-    JoinToken before = JoinToken.create(files.label(), secrets.get(), files.seeds(), openPages);
+    JoinToken before =
+        JoinToken.create(files.label(), secrets.get(), files.seeds(), host.openPages());
     JoinToken now = before.withSeeds(listed);
     return HostAddresses.same(now.seeds(), before.seeds()) ? before : now;
   }
@@ -429,7 +512,7 @@ public final class InitCommand extends CliCommand {
 
     Address own =
         new HostAddresses(HostNetwork.SYSTEM, TemporaryAddresses.ofThisHost())
-            .own(address, listed, false);
+            .own(host.address(), listed, false);
     List<Greetings.Reply> replies = Greetings.exchange(HostAddresses.others(listed, own));
     boolean hasPeer =
         replies.stream()
@@ -442,13 +525,17 @@ public final class InitCommand extends CliCommand {
     return hasPeer;
   }
 
+  /** Whether the cluster has other hosts already. */
+  private boolean joins() {
+    return join || isKeepAlone();
+  }
+
   private JoinToken givenToken() {
     JoinToken given = JoinToken.ask(err());
     require(
         given.store().isPresent() || !store.isAnyGiven(),
         "The token's cluster has no store: leave out the options for one.");
-    JoinToken token = given.store().map(store::override).map(given::withStore).orElse(given);
-    return token.withOpenPages(openPages || token.openPages());
+    return given.store().map(store::override).map(given::withStore).orElse(given);
   }
 
   private void renewCertificate(Installation installation) throws IOException {

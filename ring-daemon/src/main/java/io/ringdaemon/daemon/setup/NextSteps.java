@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.setup;
 import io.ringdaemon.daemon.console.Credential;
 import io.ringdaemon.gossip.mesh.security.PemFile;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
 import java.util.List;
@@ -63,8 +64,9 @@ record NextSteps(NodeSetup node, boolean isService, PrintWriter out) {
 
   private void printStart() {
     out.printf(
-        "%nStart the daemon, or restart it:%n  ring-daemon run --config.file=%s%n",
-        word(NodeSetup.CONFIG));
+        "%nStart the daemon, or restart it:%n  ring-daemon run --config.file=%s%s%n",
+        word(NodeSetup.CONFIG),
+        Files.isDirectory(node.dir().resolve("conf.d")) ? " --config.dir=" + word("conf.d") : "");
     out.printf(
         "For commands, set:%n  export RING_DAEMON_URL=http://127.0.0.1:%d RING_DAEMON_TOKEN_FILE=%s%n",
         node.httpPort(), word(Credential.OPERATOR_FILE));

@@ -260,7 +260,7 @@ record NodeSetup(
   }
 
   static DaemonConfig readConfig(Path dir) {
-    return ConfigSources.of(dir.resolve(CONFIG)).resolve(Map.of());
+    return ConfigSources.withFolderBeside(dir.resolve(CONFIG)).resolve(Map.of());
   }
 
   /** A file that is missing counts as empty. */

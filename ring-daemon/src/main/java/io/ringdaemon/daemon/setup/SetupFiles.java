@@ -209,11 +209,17 @@ final class SetupFiles {
    * present}. So an upgrade alone doesn't make {@code init} ask for {@code --force}.
    */
   void equate(String name, List<String> earlier, String present) throws IOException {
+    if (earlier.stream()
+        .map(SetupFiles::sha256)
+        .anyMatch(recorded.getOrDefault(name, "")::equals)) {
+      acceptEdits(name, present);
+    }
+  }
+
+  /** If the file is edited, it counts as an edit of {@code present}. */
+  void acceptEdits(String name, String present) throws IOException {
     Path file = dir.resolve(name);
-    String last = recorded.getOrDefault(name, "");
-    if (Files.exists(file)
-        && !sha256(read(file)).equals(last)
-        && earlier.stream().map(SetupFiles::sha256).anyMatch(last::equals)) {
+    if (Files.exists(file) && !sha256(read(file)).equals(recorded.get(name))) {
       recorded.put(name, sha256(present));
     }
   }

@@ -2,6 +2,8 @@ package io.ringdaemon.feature.hosts;
 
 import io.ringdaemon.daemon.config.ConfigEdit;
 import io.ringdaemon.daemon.config.ConfigException;
+import io.ringdaemon.daemon.config.ConfigFolder;
+import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
@@ -50,7 +52,6 @@ import tools.jackson.databind.node.ObjectNode;
 public final class VotersCommand extends ClientCommand {
   private static final Duration POLL = Duration.ofMillis(500);
   private static final Duration MAX_WAIT = Duration.ofMinutes(2);
-  private static final Path DEFAULT_FILE = Path.of("/etc/ring-daemon/ring-daemon.yaml");
 
   /** A reason to wait is printed once it has lasted this long. */
   private static final Duration NOTABLE = Duration.ofSeconds(1);
@@ -232,7 +233,7 @@ public final class VotersCommand extends ClientCommand {
     State state = state(daemon, ring);
     try {
       if (!state.configured().equals(state.inUse()) && state.obstacle().isEmpty()) {
-        write(daemon, ring, file.orElse(DEFAULT_FILE), state.inUse());
+        write(daemon, ring, file.orElse(ConfigFolder.PACKAGE_FILE), state.inUse());
       }
       return true;
     } catch (CommandFailure failure) {
@@ -254,8 +255,7 @@ public final class VotersCommand extends ClientCommand {
             .equals(list)) {
           throw new CommandFailure(
               ExitCode.NO,
-              "The daemon doesn't take its voters from %s. Run this on its host, and name its file with --config.file."
-                  .formatted(file));
+              "The daemon doesn't take its voters from %s. %s".formatted(file, whyIgnored(file)));
         }
       } catch (CommandFailure refused) {
         edit.undo();
@@ -271,6 +271,14 @@ public final class VotersCommand extends ClientCommand {
       throw new CommandFailure(
           ExitCode.NO, unusable.problems().get(0) + ". Change the list by hand, and reload.");
     }
+  }
+
+  private static String whyIgnored(Path file) {
+    return ConfigSources.withFolderBeside(file).overrides(System.getenv()).stream()
+        .filter(it -> it.endsWith(".voters."))
+        .findFirst()
+        .map(it -> it + " Change or remove them there, and reload.")
+        .orElse("Run this on its host, and name its file with --config.file.");
   }
 
   private void say(String line) {

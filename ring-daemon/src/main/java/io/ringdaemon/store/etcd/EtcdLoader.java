@@ -1,5 +1,6 @@
 package io.ringdaemon.store.etcd;
 
+import io.ringdaemon.daemon.process.Updates;
 import java.io.File;
 import java.lang.reflect.InvocationTargetException;
 import java.net.MalformedURLException;
@@ -33,6 +34,7 @@ final class EtcdLoader extends URLClassLoader {
         throw new IllegalStateException("every file has a URL", impossible);
       }
     }
+    Updates.openJars(this);
   }
 
   static EtcdStore backend(EtcdConfig config, ClusterTrust trust) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.LoopbackConfig;
 import io.ringdaemon.daemon.assembly.Daemon;
 import io.ringdaemon.daemon.assembly.Startup;
+import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ class ReloadOnSignalTest {
     Path file = folder.resolve("ring.yaml");
     Supplier<DaemonConfig> source = () -> config(Files.exists(file) ? "edited" : "first-label");
     var signal = new ReloadOnSignal(source, source.get());
-    var watch = new ConfigFileWatch(file, source);
+    var watch = new ConfigFileWatch(ConfigSources.of(file), source);
     Daemon daemon = Startup.start(source.get(), false);
     try {
       signal.started(daemon);

@@ -137,11 +137,11 @@ class DaemonUserTest {
     List<String> groups = List.of("root");
 
     new DaemonUser("nobody", "", groups, List.of(), folder, DaemonUser.Place.INSTALLED)
-        .refuseUnusable(file, config);
+        .refuseUnusable(List.of(file), config);
     var confined =
         new DaemonUser(
             "nobody", "", groups, List.of(folder), Path.of("/"), DaemonUser.Place.INSTALLED);
-    assertThatThrownBy(() -> confined.refuseUnusable(file, config))
+    assertThatThrownBy(() -> confined.refuseUnusable(List.of(file), config))
         .hasMessageContainingAll(
             "ring.yaml: systemd hides " + folder,
             "server: http.auth: the daemon looks for it in /:");

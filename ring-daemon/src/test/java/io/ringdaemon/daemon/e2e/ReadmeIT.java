@@ -176,7 +176,10 @@ class ReadmeIT {
           LIMIT,
           "both are healthy",
           page,
-          it -> it.contains("Healthy, with 2 instances") && it.contains("leads because"));
+          it ->
+              it.contains("Both instances are up.")
+                  && !it.contains("replication_factor.")
+                  && it.contains("leads because"));
       keyboard.println(lines.get(2));
       logs.await(
           LIMIT,

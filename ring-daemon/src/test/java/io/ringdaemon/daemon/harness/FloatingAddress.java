@@ -46,7 +46,8 @@ public final class FloatingAddress implements AutoCloseable {
   /** Starts a daemon with the example's configuration, changed for the network of this test. */
   private DaemonProcess start(int host, Path key, String pingInterval) throws IOException {
     String config =
-        Files.readString(EXAMPLE.resolve("ring-daemon.yaml"))
+        (Files.readString(EXAMPLE.resolve("ring-daemon.yaml"))
+                + Files.readString(EXAMPLE.resolve("floating-address.yaml")))
             .replace("bind_addr: 10.0.0.5", "bind_addr: " + Hosts.address(host))
             .replace("10.0.0.5:", Hosts.address(1) + ":")
             .replace("10.0.0.6:", Hosts.address(2) + ":")

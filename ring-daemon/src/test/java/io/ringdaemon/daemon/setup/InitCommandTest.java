@@ -120,6 +120,69 @@ class InitCommandTest {
     assertThat(JoinToken.parse(token().strip()).ring().numTokens()).isEqualTo(2048);
   }
 
+  private Outcome repeat(String... options) {
+    return Outcome.of(
+        Stream.concat(Stream.of("init", "--dir=" + dir), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  @Test
+  void keepChangesOnlyWhatItIsTold() throws IOException {
+    init(3, 2, "--witness", "--open-pages", "--http-port=" + (port + 3));
+    Map<Path, String> before = state();
+
+    assertThat(repeat("--keep", "--hosts=" + String.join(",", hosts.subList(0, 3))).out())
+        .contains("Nothing has changed");
+    assertThat(repeat("--keep").out()).contains("Nothing has changed");
+    assertThat(Outcome.withInput(token(), "init", "--dir=" + dir, "--keep", "--join").out())
+        .contains("Nothing has changed");
+    assertThat(state()).isEqualTo(before);
+
+    Outcome moved = repeat("--keep", "--http-port=1234");
+    assertThat(moved.err()).isEmpty();
+    assertThat(config().server().httpListenPort()).isEqualTo(1234);
+    assertThat(config().server().tls()).isTrue();
+    assertThat(config().nodeName()).isEqualTo("a");
+    assertThat(ring().register()).isFalse();
+  }
+
+  @Test
+  void keepLeavesAnOptionThatWasEditedByHand() throws IOException {
+    init(3, 0);
+    Path file = dir.resolve("ring-daemon.yaml");
+    Files.writeString(
+        file, Files.readString(file).replace("node_name: \"a\"", "node_name: edited"));
+
+    assertThat(repeat("--keep", "--hosts=" + String.join(",", hosts)).code()).isZero();
+    assertThat(config().nodeName()).isEqualTo("edited");
+    assertThat(config().memberlist().joinMembers()).hasSize(4);
+  }
+
+  @Test
+  void withoutKeepEachOptionThatIsTurnedOffIsNamed() {
+    init(3, 2, "--witness", "--open-pages", "--http-port=1234");
+
+    assertThat(
+            repeat("--hosts=" + String.join(",", hosts.subList(0, 3)), "--address=" + hosts.get(2))
+                .err())
+        .contains(
+            "Turned off --open-pages", "off --witness", "off --node-name=a", "off --http-port=1234")
+        .doesNotContain("--address");
+  }
+
+  @Test
+  void aLaterFileThatOverridesWhatInitWroteIsNamed() throws IOException {
+    Path later = Files.createDirectory(dir.resolve("conf.d")).resolve("name.yaml");
+    Files.writeString(later, "node_name: other\non_problem: [{command: [cat]}]\n");
+
+    Outcome outcome = init(3, 0);
+    assertThat(outcome.err())
+        .contains(later + ":1:", "overrides node_name.")
+        .doesNotContain("on_problem");
+    assertThat(outcome.out()).contains("--config.dir=" + later.getParent());
+    assertThat(dir.resolve("ring-daemon.yaml")).content().contains("node_name: \"a\"");
+  }
+
   @Test
   void openPagesHaveHttpsAndNoAnonymousReaders() throws Exception {
     init(3, 0);

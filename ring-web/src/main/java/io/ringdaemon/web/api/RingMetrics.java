@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Metrics of the rings, under dskit's names and a few of our own. */
 final class RingMetrics implements MultiCollector {
@@ -78,8 +79,10 @@ final class RingMetrics implements MultiCollector {
     gauges.add(
         "ring_daemon_node_alerts",
         "What the health page says is wrong with this node.",
-        node.problems().size()
-            + (int) snapshot.featureProblems().stream().filter(Finding::needsAttention).count());
+        (int)
+            Stream.concat(node.problems().stream(), snapshot.featureProblems().stream())
+                .filter(Finding::needsAttention)
+                .count());
     problems(gauges, ProblemList.of(snapshot, state.gossip()));
     for (RingStatus status : snapshot.rings()) {
       members(gauges, status);

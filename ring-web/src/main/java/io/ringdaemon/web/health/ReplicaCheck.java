@@ -7,6 +7,9 @@ import java.util.List;
 
 /** Reports too few replicas for another reason than instances that are down. */
 final class ReplicaCheck extends RingCheck {
+  /** Two hosts with this default are a usual cluster, which needs no advice. */
+  private static final int DEFAULT_REPLICAS = 3;
+
   ReplicaCheck(Facts facts) {
     super(facts);
   }
@@ -69,7 +72,7 @@ final class ReplicaCheck extends RingCheck {
           "Too few healthy replicas.",
           "Key lookups work, but " + tooFewReplicas(),
           "Repair the instances below.");
-    } else if (size < replicas.wanted()) {
+    } else if (size < replicas.wanted() && replicas.wanted() > DEFAULT_REPLICAS) {
       add(
           ProblemCode.TOO_FEW_REPLICAS,
           Level.NOTICE,

@@ -45,7 +45,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
   public static Verdict of(RingStatus status, NodeStatus node) {
     var facts = RingCheck.Facts.of(status, node);
     List<Finding> own = new ArrayList<>(status.problems());
-    node.problems().stream().map(Verdict::ofNode).forEach(own::add);
+    node.problems().stream().filter(Finding::isWarning).map(Verdict::ofNode).forEach(own::add);
     List<Finding> findings = new ArrayList<>(inRing(facts));
     findings.addAll(status.own().store() ? 0 : findings.size(), own); // the store causes the rest
     findings.addAll(Differences.of(status.ring(), node.name()));
@@ -102,7 +102,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
         "",
         "Healthy."
             + status.leaderId().map(id -> " " + Wording.shown(id) + " is the leader.").orElse(""),
-        replicas.wanted() == 1 || status.onlyElects()
+        replicas.wanted() == 1 || size < replicas.wanted() || status.onlyElects()
             ? up + "."
             : up + ", and every key has " + replicas.wanted() + " replicas.",
         "");

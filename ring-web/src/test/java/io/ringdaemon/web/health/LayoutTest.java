@@ -59,7 +59,7 @@ final class LayoutTest {
         "w,w,x,x,y,y,z | WELL Healthy.",
         "x,x,x         | WARNING Too few zones for 3 replicas: only x.",
         "x,x,y,y       | NOTICE Too few zones for 3 replicas: only x and y.",
-        "x,y           | NOTICE Healthy, with 2 instances.",
+        "x,y           | WELL Healthy.",
         ",x,y          | WARNING pod-0003 has no zone.",
         ",,            | NOTICE pod-0001, pod-0002 and pod-0003 have no zone.",
         "x,x,y,z       | NOTICE Zones differ in size: x has 256 tokens, and y has 128."
