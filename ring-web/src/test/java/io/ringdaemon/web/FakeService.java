@@ -1,7 +1,5 @@
 package io.ringdaemon.web;
 
-import io.ringdaemon.web.health.Wording;
-import java.util.stream.Stream;
 import io.ringdaemon.change.Change;
 import io.ringdaemon.change.Effect;
 import io.ringdaemon.change.PartitionChange;
@@ -15,6 +13,7 @@ import io.ringdaemon.partition.PartitionRing;
 import io.ringdaemon.partition.PartitionRingDesc;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
+import io.ringdaemon.web.health.Wording;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A daemon that isn't one: rings are put in, forgetting takes instances out, changes wake those who
@@ -110,7 +110,12 @@ public final class FakeService implements Service {
 
   private static Finding alert(String text) {
     return new Finding(
-        ProblemCode.DISK_FAILING, Finding.Level.ALARM, "alert", Wording.stop(Wording.sentence(text)), "", "");
+        ProblemCode.DISK_FAILING,
+        Finding.Level.ALARM,
+        "alert",
+        Wording.stop(Wording.sentence(text)),
+        "",
+        "");
   }
 
   private static String self(Ring view) {
@@ -163,7 +168,8 @@ public final class FakeService implements Service {
             Optional.of("collectors/" + view.name()),
             lastContact,
             events,
-            Stream.concat(ringProblems.stream(), Stream.of(alerts).map(FakeService::alert)).toList(),
+            Stream.concat(ringProblems.stream(), Stream.of(alerts).map(FakeService::alert))
+                .toList(),
             own);
     rings.put(view.name(), status);
     waiters.stream()

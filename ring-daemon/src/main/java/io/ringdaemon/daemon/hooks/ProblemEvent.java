@@ -1,9 +1,9 @@
 package io.ringdaemon.daemon.hooks;
 
 import io.ringdaemon.text.Printable;
-import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.NodeStatus;
+import io.ringdaemon.web.health.Wording;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;

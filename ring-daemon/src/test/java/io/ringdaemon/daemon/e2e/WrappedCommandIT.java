@@ -97,10 +97,12 @@ class WrappedCommandIT {
         .isEqualTo(inherited(read("alone")));
   }
 
-  /** Without the lines that differ for each process, and without the tag. */
+  /** Without the lines that differ for each process, the tag, and signals above 28. */
   private static String inherited(String shown) {
     return shown
         .replaceAll("(?s)Name:\ta=b.*?\n(SigBlk.*?)SigCgt.*?\n(Limit )", "$1$2")
+        .replaceAll(
+            "(?<=SigIgn:\t)\\w{9}", "") // posix_spawn of this test's Java ignores libc's own
         .replaceAll("Max file locks.*", "");
   }
 

@@ -188,7 +188,11 @@ final class VerdictTest {
 
   @Test
   void fewerInstancesThanReplicasIsANoticeAndFewerThanAQuorumAWarning() {
-    assertThat(led("a:ACTIVE:10 b:ACTIVE:20").first().level()).isEqualTo(Level.NOTICE);
+    assertThat(led("a:ACTIVE:10 b:ACTIVE:20").first().level())
+        .as("two hosts with the defaults")
+        .isEqualTo(Level.WELL);
+    Ring ofFive = Views.ring("default", 5, "a:ACTIVE:10 b:ACTIVE:20 c:ACTIVE:30");
+    assertThat(of(new FakeService().with(ofFive, "a")).first().level()).isEqualTo(Level.NOTICE);
     Verdict one = led("a:ACTIVE:10");
 
     assertThat(one.first().level()).isEqualTo(Level.WARNING);

@@ -1,6 +1,5 @@
 package io.ringdaemon.web.page;
 
-import io.ringdaemon.web.RingStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.election.Majority.VoterStatus;
@@ -16,12 +15,12 @@ import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.Views;
 import io.ringdaemon.web.http.Router;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -97,7 +96,14 @@ final class OutageTest {
       member("c", "dead");
     }
     String address = ring("default").instance("c").orElseThrow().address();
-    service.ringProblems = List.of(new Finding(ProblemCode.VOTER_MISSING, Finding.Level.ALARM, "alert", "No vote.", "", "").about(List.of(RingStatus.hostOf(new VoterStatus(address, known ? "c" : "", "silent"), ring("default")))));
+    service.ringProblems =
+        List.of(
+            new Finding(ProblemCode.VOTER_MISSING, Finding.Level.ALARM, "alert", "No vote.", "", "")
+                .about(
+                    List.of(
+                        RingStatus.hostOf(
+                            new VoterStatus(address, known ? "c" : "", "silent"),
+                            ring("default")))));
     service.put(ring("default"), Optional.empty(), List.of(), "The store of c is full");
     service.with(ring("web"));
     feature(
