@@ -5,6 +5,7 @@ import io.ringdaemon.time.World;
 import io.ringdaemon.time.internal.WorkQueue;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +24,8 @@ public final class SteppedLoop implements Loop, WorkQueue.Owner {
   private static final long POLL_MILLIS = 10;
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private record Task(long at, long order, Runnable work, AtomicBoolean cancelled)
+  private record Task(
+      long at, long order, Runnable work, AtomicBoolean cancelled, boolean isDeadline)
       implements Comparable<Task> {
     @Override
     public int compareTo(Task other) {
@@ -36,9 +38,22 @@ public final class SteppedLoop implements Loop, WorkQueue.Owner {
   private final World world =
       new World(() -> START.plusNanos(nanoTime()), this, new SplittableRandom(1));
   private final WorkQueue work = new WorkQueue(this);
+  private final Duration minDeadline;
   private long now;
   private long order;
   private volatile @Nullable Thread inside;
+
+  public SteppedLoop() {
+    this(ChronoUnit.FOREVER.getDuration());
+  }
+
+  /**
+   * Timers of at least {@code minDeadline} are deadlines. They don't move the time by themselves,
+   * because they would always come before the answer of another thread.
+   */
+  public SteppedLoop(Duration minDeadline) {
+    this.minDeadline = minDeadline;
+  }
 
   public World world() {
     return world;
@@ -67,7 +82,13 @@ public final class SteppedLoop implements Loop, WorkQueue.Owner {
   @Override
   public synchronized Timer after(Duration delay, Runnable task) {
     AtomicBoolean cancelled = new AtomicBoolean();
-    tasks.add(new Task(now + Math.max(0, delay.toNanos()), order++, task, cancelled));
+    tasks.add(
+        new Task(
+            now + Math.max(0, delay.toNanos()),
+            order++,
+            task,
+            cancelled,
+            delay.compareTo(minDeadline) >= 0));
     notifyAll();
     return () -> cancelled.set(true);
   }
@@ -117,8 +138,9 @@ public final class SteppedLoop implements Loop, WorkQueue.Owner {
   @SuppressWarnings("WaitNotInLoop") // its caller is one
   private synchronized @Nullable Task next() {
     try {
-      if (tasks.isEmpty()) {
+      if (tasks.stream().allMatch(it -> it.isDeadline && it.at > now)) {
         wait(POLL_MILLIS);
+        return null;
       }
     } catch (InterruptedException stopped) {
       throw new AssertionError("interrupted", stopped);

@@ -13,6 +13,7 @@ import io.ringdaemon.feature.dns.DnsTest;
 import io.ringdaemon.feature.pairs.WriteRequests;
 import io.ringdaemon.feature.pairs.WriteRequests.Series;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.health.ProblemList;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.naming.NameNotFoundException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /** How the features of one daemon get along, also through a restart. */
 @Tag("slow")
@@ -192,14 +195,23 @@ class AllFeaturesTest {
   void dnsFindsElectionsInAnyCaseAndKnowsTheirParents() throws Exception {
     int port = FreePorts.one();
     restart("dns.listen_port=" + port);
-    eventually(() -> assertThat(daemon.loading("Shop.Cart")).isFalse());
-    String candidate = "{\"incarnation\": \"i\", \"lease\": \"10m\", \"address\": \"10.0.0.5:80\"}";
+    String candidate =
+        "{\"incarnation\": \"i\", \"lease\": \"10m\", \"address\": \"10.0.0.5\", \"port\": 80, \"seen\": %d}";
+    AtomicLong seen = new AtomicLong();
     eventually(
         () -> {
-          send("POST", "/api/v1/elections/Shop.Cart/candidates/first", candidate);
-          assertThat(DnsTest.ask(port, "shop.cart.leader", "A")).containsExactly("10.0.0.5");
+          String answer =
+              send(
+                      "POST",
+                      "/api/v1/elections/Shop.Cart/candidates/first",
+                      candidate.formatted(seen.get()))
+                  .body();
+          seen.set(JsonMapper.shared().readTree(answer).path("version").asLong(0));
+          assertThat(daemon.loading("Shop.Cart")).isFalse();
+          assertThat(daemon.ringOrElection("Shop.Cart").flatMap(RingStatus::leader)).isPresent();
         });
 
+    assertThat(DnsTest.ask(port, "shop.cart.leader", "A")).containsExactly("10.0.0.5");
     assertThat(DnsTest.ask(port, "cart.leader", "A")).isEmpty();
     assertThatThrownBy(() -> DnsTest.ask(port, "shop.leader", "A"))
         .isInstanceOf(NameNotFoundException.class);

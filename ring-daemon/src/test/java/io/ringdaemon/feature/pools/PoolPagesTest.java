@@ -6,12 +6,14 @@ import static org.awaitility.Awaitility.await;
 import io.ringdaemon.LoneMember;
 import io.ringdaemon.LoneNode;
 import io.ringdaemon.feature.elections.ElectionsTest;
+import io.ringdaemon.model.Spread;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.web.Build;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
+import io.ringdaemon.web.Views;
 import io.ringdaemon.web.http.Accounts;
 import java.net.URI;
 import java.nio.file.Path;
@@ -130,6 +132,9 @@ final class PoolPagesTest {
     // These two may count as silent at any time, but they keep what they hold.
     hold(worker("late"), "10m", 600);
     hold(candidates + "second", "10m", 1);
+    service.with(
+        Views.applications(
+            "cache", 1, Spread.HOSTS, "a@" + LoneMember.NODE.name())); // or it wouldn't be missed
     service.members.add(
         new MemberStatus(
             LoneMember.NODE.name(),

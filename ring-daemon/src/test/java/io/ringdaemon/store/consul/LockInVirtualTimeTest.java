@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class LockInVirtualTimeTest {
   private static final Duration LONG = Duration.ofSeconds(30); // three times a session's TTL
 
-  private final SteppedLoop loop = new SteppedLoop();
+  private final SteppedLoop loop = new SteppedLoop(ConsulLock.RENEWAL_TIMEOUT.dividedBy(2));
   private FakeConsul consul;
   private ConsulLock lock;
   private int lost;
@@ -215,12 +215,17 @@ class LockInVirtualTimeTest {
   void aReleaseThatFailsIsOverWhenTheLockHasExpired() {
     done(acquire());
     consul.fail(Integer.MAX_VALUE);
-    long began = loop.nanoTime();
+    CompletableFuture<Void> released = on(lock::release);
+    loop.until("it has tried", () -> consul.count("?release=") + consul.count("/destroy/") > 0);
 
-    done(on(lock::release));
+    Duration step = Duration.ofSeconds(1);
+    for (long i = 1; i < ConsulLock.RENEWAL_TIMEOUT.dividedBy(step); i++) {
+      loop.advance(step);
+    }
+    assertThat(released).isNotDone();
 
-    assertThat(Duration.ofNanos(loop.nanoTime() - began))
-        .isGreaterThanOrEqualTo(ConsulLock.RENEWAL_TIMEOUT);
+    loop.advance(step);
+    done(released);
   }
 
   @Test

@@ -74,6 +74,7 @@ final class EtcdMembers implements ClientInterceptor {
   private volatile EtcdMember current;
   private @Nullable Search search;
   private long answeredAt;
+  private boolean hasAnswerWithoutId; // as from a proxy; then no cluster is ever chosen
 
   /** Whether a request was sent. Until then, no connection is opened. */
   private boolean used;
@@ -142,7 +143,7 @@ final class EtcdMembers implements ClientInterceptor {
       survey();
       checkSilence();
     }
-    if (!current.isConnected() || refusalOf(current).isPresent()) {
+    if (!current.isConnected() || refusalOf(current).isPresent() || awaitsFirstChoice()) {
       doubt();
     }
     if (search == null) {
@@ -150,6 +151,11 @@ final class EtcdMembers implements ClientInterceptor {
     } else {
       search.waiting.add(request);
     }
+  }
+
+  /** An answer would be refused now, although its request has taken effect. */
+  private boolean awaitsFirstChoice() {
+    return trust.ids().own() == ClusterTrust.NONE && !hasAnswerWithoutId;
   }
 
   /** Why no request may be sent to a member; empty if one may. */
@@ -162,6 +168,7 @@ final class EtcdMembers implements ClientInterceptor {
     if (endpoints.members().contains(member)) {
       trust.onAnswer(member.address().toString(), cluster, isConfirmed);
     }
+    hasAnswerWithoutId |= cluster == ClusterTrust.NONE;
     chooseFirstCluster(false);
     Optional<String> refusal = trust.refusal(cluster);
     if (refusal.isEmpty() && isConfirmed && member == current) {
