@@ -24,6 +24,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -44,23 +45,29 @@ final class NettyDnsClient implements DnsClient {
   /** Name servers to use instead of the system's: {@code IP:PORT}, separated by commas. */
   static final String SERVERS = "ring-daemon.dns";
 
-  private static final long TIMEOUT_MILLIS = 2_000;
+  static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final EventLoop loop;
   private final List<InetSocketAddress> servers;
   private final HostsFileEntriesResolver hosts;
+  private final Duration timeout;
   private @Nullable DnsNameResolver resolver; // guarded by this; made when first needed
   private boolean closed; // guarded by this
 
   NettyDnsClient(EventLoop loop) {
-    this(loop, servers(System.getProperty(SERVERS, "")), HostsFileEntriesResolver.DEFAULT);
+    this(loop, servers(System.getProperty(SERVERS, "")), HostsFileEntriesResolver.DEFAULT, TIMEOUT);
   }
 
   /** If {@code servers} is empty, those of the system are used. */
-  NettyDnsClient(EventLoop loop, List<InetSocketAddress> servers, HostsFileEntriesResolver hosts) {
+  NettyDnsClient(
+      EventLoop loop,
+      List<InetSocketAddress> servers,
+      HostsFileEntriesResolver hosts,
+      Duration timeout) {
     this.loop = loop;
     this.servers = servers;
     this.hosts = hosts;
+    this.timeout = timeout;
   }
 
   @Override
@@ -120,7 +127,7 @@ final class NettyDnsClient implements DnsClient {
               .datagramChannelStrategy(DnsNameResolverChannelStrategy.ChannelPerResolution)
               .resolvedAddressTypes(ResolvedAddressTypes.IPV4_PREFERRED)
               .hostsFileEntriesResolver(hosts)
-              .queryTimeoutMillis(TIMEOUT_MILLIS)
+              .queryTimeoutMillis(timeout.toMillis())
               .resolveCache(NoopDnsCache.INSTANCE)
               .cnameCache(NoopDnsCnameCache.INSTANCE)
               .authoritativeDnsServerCache(NoopAuthoritativeDnsServerCache.INSTANCE);

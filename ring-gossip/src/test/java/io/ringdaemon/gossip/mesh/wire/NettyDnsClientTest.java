@@ -7,17 +7,14 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.NetUtil;
-import io.ringdaemon.Stalls;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,17 +27,9 @@ class NettyDnsClientTest {
   private final DnsServer server = new DnsServer();
   private final EventLoopGroup group =
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-  private final NettyDnsClient dns =
-      new NettyDnsClient(
-          group.next(),
-          List.of(server.address),
-          (host, types) -> host.equals("hosts.test") ? NetUtil.LOCALHOST4 : null);
 
-  /** The first lookup loads the resolver's classes, which must not count as the time of a query. */
-  @BeforeEach
-  void warmUp() {
-    join(dns.addresses("first.test").exceptionally(unknown -> List.of()));
-  }
+  /** On a busy machine, the server needs seconds for a long answer. */
+  private final NettyDnsClient dns = client(Duration.ofSeconds(20));
 
   @AfterEach
   void end() {
@@ -52,28 +41,28 @@ class NettyDnsClientTest {
   @Test
   void allAddressesOfBothFamiliesAreFound() {
     server.addresses(NAME, "10.0.0.1", "2001:db8::1", "10.0.0.2");
-    assertThat(texts(addresses(NAME)))
+    assertThat(texts(dns.addresses(NAME)))
         .containsExactlyInAnyOrder("10.0.0.1", "10.0.0.2", "2001:db8::1");
   }
 
   @Test
   void oneFamilyIsEnough() {
     server.addresses(NAME, "2001:db8::1");
-    assertThat(texts(addresses(NAME))).containsExactly("2001:db8::1");
+    assertThat(texts(dns.addresses(NAME))).containsExactly("2001:db8::1");
   }
 
   @Test
   void theHostsFileIsAskedFirst() {
     server.addresses("hosts.test", "10.9.9.9");
-    assertThat(texts(addresses("hosts.test"))).containsExactly("127.0.0.1");
+    assertThat(texts(dns.addresses("hosts.test"))).containsExactly("127.0.0.1");
   }
 
   @Test
   void aChangedAnswerIsSeenAtOnce() {
     server.addresses(NAME, "10.0.0.1");
-    assertThat(texts(addresses(NAME))).containsExactly("10.0.0.1");
+    assertThat(texts(dns.addresses(NAME))).containsExactly("10.0.0.1");
     server.addresses(NAME, "10.0.0.2");
-    assertThat(texts(addresses(NAME))).containsExactly("10.0.0.2");
+    assertThat(texts(dns.addresses(NAME))).containsExactly("10.0.0.2");
   }
 
   @Test
@@ -83,8 +72,8 @@ class NettyDnsClientTest {
         NAME, IntStream.rangeClosed(1, 200).mapToObj(i -> "10.0.1." + i).toArray(String[]::new));
     server.services(
         SERVICE, IntStream.rangeClosed(1, 100).mapToObj(i -> "n" + i + ".ring.test:7946").toList());
-    assertThat(texts(addresses(NAME))).hasSize(200);
-    assertThat(join(services(SERVICE))).hasSize(100);
+    assertThat(texts(dns.addresses(NAME))).hasSize(200);
+    assertThat(join(dns.services(SERVICE))).hasSize(100);
     assertThat(server.overTcp).hasValueGreaterThanOrEqualTo(2);
   }
 
@@ -96,54 +85,42 @@ class NettyDnsClientTest {
         IntStream.range(0, DnsClient.MAX + 10)
             .mapToObj(i -> "10.1." + i / 250 + "." + i % 250)
             .toArray(String[]::new));
-    assertThat(texts(addresses(NAME))).hasSize(DnsClient.MAX);
+    assertThat(texts(dns.addresses(NAME))).hasSize(DnsClient.MAX);
   }
 
   @Test
   void servicesAreReadWithTargetAndPort() {
     server.services(SERVICE, List.of("n1.ring.test:7946", "10.0.0.7:7000"));
-    assertThat(join(services(SERVICE)))
+    assertThat(join(dns.services(SERVICE)))
         .containsExactlyInAnyOrder(
             new DnsClient.Target("n1.ring.test.", 7946), new DnsClient.Target("10.0.0.7.", 7000));
   }
 
   @Test
   void failuresAreToldApart() {
-    refuses(addresses("nowhere.test"), "no such name");
-    refuses(services("_nothing._tcp.test"), "no such name");
+    refuses(dns.addresses("nowhere.test"), "no such name");
+    refuses(dns.services("_nothing._tcp.test"), "no such name");
     server.addresses(NAME, "10.0.0.1");
-    refuses(addresses("a".repeat(64) + ".test"), "");
+    refuses(dns.addresses("a".repeat(64) + ".test"), "");
     server.failing = true;
-    refuses(addresses(NAME), "servfail");
+    refuses(dns.addresses(NAME), "servfail");
     server.failing = false;
     server.silent = true;
-    refuses(dns.addresses(NAME), "the name server doesn't answer");
+    NettyDnsClient impatient = client(NettyDnsClient.TIMEOUT);
+    refuses(impatient.addresses(NAME), "the name server doesn't answer");
+    impatient.close();
     server.silent = false;
-    assertThat(texts(addresses(NAME))).containsExactly("10.0.0.1");
+    assertThat(texts(dns.addresses(NAME))).containsExactly("10.0.0.1");
     dns.close();
-    refuses(addresses(NAME), "stopped");
+    refuses(dns.addresses(NAME), "stopped");
   }
 
-  private CompletionStage<List<InetAddress>> addresses(String name) {
-    return inTime(() -> dns.addresses(name));
-  }
-
-  private CompletionStage<List<DnsClient.Target>> services(String name) {
-    return inTime(() -> dns.services(name));
-  }
-
-  /** Asks again if a stall has used up the 2 s of a query, since answers may be missing then. */
-  private static <T> CompletionStage<T> inTime(Supplier<CompletionStage<T>> lookup) {
-    return Stalls.callAgainIfStalled(
-        Duration.ofSeconds(1),
-        () -> {
-          long began = System.nanoTime();
-          CompletionStage<T> answer = lookup.get();
-          Duration took =
-              join(answer.handle((found, e) -> Duration.ofNanos(System.nanoTime() - began)));
-          assertThat(took).isLessThan(Duration.ofSeconds(2));
-          return answer;
-        });
+  private NettyDnsClient client(Duration timeout) {
+    return new NettyDnsClient(
+        group.next(),
+        List.of(server.address),
+        (host, types) -> host.equals("hosts.test") ? NetUtil.LOCALHOST4 : null,
+        timeout);
   }
 
   private static List<String> texts(CompletionStage<List<InetAddress>> answer) {
