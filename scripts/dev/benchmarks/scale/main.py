@@ -124,7 +124,9 @@ def running(command: list[str]) -> Iterator[IO[str]]:
 
 def start_alone(command: list[str]) -> float:
     with running(command) as text:
-        return float(find(r"started after (\d+)", text.readline()))
+        line = text.readline()
+        print(f"  {Path(command[-2]).name}, {command[-1]} nodes: {line}", end="", flush=True)
+        return float(find(r"started after (\d+)", line))
 
 
 def one_round(commands: list[list[str]]) -> list[list[float]]:

@@ -65,8 +65,10 @@ public final class EngineBench {
   }
 
   private void run(String name, int count, int settleSeconds, int restSeconds) throws Exception {
+    long connections = connectionsOpened();
     long start = start(count).toMillis();
-    System.out.println("started after " + start + " ms");
+    connections = connectionsOpened() - connections;
+    System.out.println("started after " + start + " ms, with " + connections + " connections");
     TimeUnit.SECONDS.sleep(settleSeconds);
     long bytes = loopbackBytes();
     long cpu = processorNanos();
@@ -167,6 +169,16 @@ public final class EngineBench {
       }
     }
     return 0;
+  }
+
+  /** The kernel's count of TCP connections that were dialed in this network namespace. */
+  private static long connectionsOpened() throws IOException {
+    List<List<String>> tcp =
+        Files.readAllLines(Path.of("/proc/self/net/snmp")).stream()
+            .filter(line -> line.startsWith("Tcp:"))
+            .map(line -> List.of(line.split(" ", -1)))
+            .toList();
+    return Long.parseLong(tcp.get(1).get(tcp.get(0).indexOf("ActiveOpens")));
   }
 
   private static long processorNanos() {

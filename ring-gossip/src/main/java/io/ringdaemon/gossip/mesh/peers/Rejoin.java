@@ -183,13 +183,16 @@ final class Rejoin {
     if (pausedBefore && now - lastPause < SHORT_INTERVAL.toNanos()) {
       return; // a node that is paused often must not cause more load
     }
+    // An overloaded node pauses all the time, and each contact costs it a table of all members.
+    boolean isOverloaded =
+        pausedBefore && now - lastPause < SHORT_INTERVAL.multipliedBy(2).toNanos();
     pausedBefore = true;
     lastPause = now;
     Map<String, String> names = reachableNames();
     List<String> reachable = new ArrayList<>(names.keySet());
     shuffle(reachable, world.chance());
     reachable.stream()
-        .limit(CONTACTS_PER_ATTEMPT)
+        .limit(isOverloaded ? 1 : CONTACTS_PER_ATTEMPT)
         .forEach(address -> contacts.peer(address, names.getOrDefault(address, "")));
     resolveAndContact();
   }

@@ -161,7 +161,7 @@ final class Engine {
     return ClusterConfig.defaultLanConfig()
         .memberAlias(config.nodeName() + "@" + config.life())
         .metadataCodec(RefusingCodec.INSTANCE)
-        .metadataTimeout(10_000) // many nodes that start on one host answer late
+        .metadataTimeout((int) MeshTiming.METADATA_TIMEOUT.toMillis())
         .failureDetector(
             f -> f.pingInterval((int) timing.pingInterval().toMillis())) // for suspicions
         .gossip(

@@ -65,6 +65,7 @@ final class EngineSupervisor {
   private final Consumer<Member> vanished;
   private final Map<String, Member> unconfirmed = new LinkedHashMap<>(); // by member id
   private final CatchUp catchUp = new CatchUp();
+
   private MeshTransport transport;
   private PeerPings pings;
   private Engine engine;
@@ -202,6 +203,7 @@ final class EngineSupervisor {
   /** Handles a peer's message. The caller has compared its sender with the peer's introduction. */
   void received(Swim swim) throws SwimCheck.MalformedMessageException {
     transport.received(swim);
+
     if (parts.fanout.large() && SwimRecords.tableSize(swim) > Mesh.MAX_SMALL_CLUSTER) {
       pings.pingMissing(
           SwimRecords.of(swim)
@@ -270,6 +272,7 @@ final class EngineSupervisor {
       if (event.isAdded()) {
         parts.vouchers.onAdded(event.member().id());
         catchUp.onAdded();
+        transport.batches().onAdded(event.member().id());
       } else if (event.isRemoved()) {
         parts.vouchers.onRemoved(event.member().id());
       }

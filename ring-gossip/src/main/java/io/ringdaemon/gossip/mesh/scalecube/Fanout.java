@@ -64,7 +64,12 @@ final class Fanout {
     return isMany(peers.reachable());
   }
 
-  /** The same for a cluster with so many peers. */
+  /** Whether this node waits before it opens a connection only to ping a new member. */
+  boolean delaysFirstPings() {
+    return rules.batchesJoins();
+  }
+
+  /** Whether a cluster with so many peers has {@link #many}. */
   boolean isMany(int count) {
     return rules.largeClusters() && count > (rules.fewConnections() ? FEW : Mesh.MAX_SMALL_CLUSTER);
   }

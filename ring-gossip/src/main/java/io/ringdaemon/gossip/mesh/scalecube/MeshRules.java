@@ -11,12 +11,14 @@ package io.ringdaemon.gossip.mesh.scalecube;
  *     whether {@link Fanout#many} applies
  * @param backsOffUnderLoad whether docs/dev/reference/gossip.md, "Overload", applies
  * @param takesDetours whether docs/dev/reference/gossip.md, "Broken paths", applies
+ * @param batchesJoins whether a node sends and recognizes {@link JoinBatches}
  */
 record MeshRules(
     boolean checksSuspicions,
     boolean largeClusters,
     boolean fewConnections,
     boolean backsOffUnderLoad,
-    boolean takesDetours) {
-  static final MeshRules CURRENT = new MeshRules(true, true, true, true, true);
+    boolean takesDetours,
+    boolean batchesJoins) {
+  static final MeshRules CURRENT = new MeshRules(true, true, true, true, true, true);
 }

@@ -12,6 +12,9 @@ import java.util.List;
 record MeshTiming(Duration pingInterval) {
   static final int SUSPICION_MULT = 3;
 
+  /** How long a new member has to answer. Many nodes that start on one host answer late. */
+  static final Duration METADATA_TIMEOUT = Duration.ofSeconds(10);
+
   Duration pingTimeout() {
     return pingInterval.dividedBy(2);
   }

@@ -88,6 +88,8 @@ final class MeshTransport implements Transport {
   private final Map<String, Fetch> fetches = new HashMap<>(); // by member id
   private final GossipBudget budget = new GossipBudget();
   private final GossipReceivers receivers;
+  private final CatchUp catchUp;
+  private final JoinBatches batches;
   private final Map<String, SwimGossip.Builder> unsent = new LinkedHashMap<>(); // by address
   private final Set<Swim.PayloadCase> unanswered = EnumSet.noneOf(Swim.PayloadCase.class);
   private long nextSequence;
@@ -121,6 +123,8 @@ final class MeshTransport implements Transport {
     this.rules = parts.rules();
     this.suspicions = new SuspicionCheck(parts, this::onConfirmed, this::tellSuspect);
     this.receivers = new GossipReceivers(parts, budget, catchUp);
+    this.catchUp = catchUp;
+    this.batches = new JoinBatches(parts, this::sendBatch);
     this.firstSequence = firstSequence;
     nextSequence = firstSequence;
   }
@@ -287,13 +291,33 @@ final class MeshTransport implements Transport {
     if (muted || nothingLeft) {
       return;
     }
-    vouchers.onReceived(clean);
+    boolean isAnnounced = swim.getAnnounced() && rules.batchesJoins();
+    if (isAnnounced) {
+      catchUp.onBatch();
+    }
+    vouchers.onReceived(clean, isAnnounced);
+    batches.onReceived(clean);
     SwimRecords.of(clean).forEach(this::watch);
     switch (clean.getPayloadCase()) {
       case SYNC_ACK, METADATA_RESPONSE -> answer(clean, message);
       default -> {}
     }
     emit(message);
+  }
+
+  JoinBatches batches() {
+    return batches;
+  }
+
+  private void sendBatch(SwimSync batch) {
+    if (!muted) {
+      Frame frame =
+          withDetails(
+              Swim.newBuilder().setSender(address).setSyncAck(batch).setAnnounced(true).build());
+      peers
+          .reachableAddresses()
+          .forEach(to -> links.send(to, Link.Lane.MEMBERSHIP, frame, Wire.Delivery.IGNORED));
+    }
   }
 
   /** Sends scalecube two messages from this node that it must answer. */
@@ -553,6 +577,9 @@ final class MeshTransport implements Transport {
    * themselves are sent at the start, and to suspects, which must refute the suspicion.
    */
   private Frame frame(Swim swim) {
+    if (swim.hasSyncAck() && batches.isInBurst()) {
+      return withDetails(swim.toBuilder().setAnnounced(true).build());
+    }
     List<SwimRecord> records = swim.getSync().getRecordsList();
     boolean regular =
         swim.hasSync()
@@ -602,12 +629,23 @@ final class MeshTransport implements Transport {
             metrics.dropped("limit");
             return false;
           }
-          if (swim.hasGossip() && !budget.isNews(record, world.nanoTime())) {
+          if (swim.hasGossip()
+              && (isKnownJoin(record) || !budget.isNews(record, world.nanoTime()))) {
             counters.gossipRepeated.increment();
             return false;
           }
           return true;
         });
+  }
+
+  /**
+   * The first joins of a burst are still gossiped. Each later newcomer would pass them on again.
+   */
+  private boolean isKnownJoin(SwimRecord record) {
+    return rules.batchesJoins()
+        && SwimRecords.isJoin(record)
+        && vouchers.isOldNews(record)
+        && records.reaches(record.getMember());
   }
 
   private void watch(SwimRecord record) {

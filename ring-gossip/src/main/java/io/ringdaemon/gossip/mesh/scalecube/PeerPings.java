@@ -68,14 +68,22 @@ final class PeerPings implements FailureDetector {
   /** The order of all pings is drawn again after this number of new members. */
   private static final int ADDED_UNTIL_SHUFFLE = 8;
 
+  /**
+   * For this long, no connection is opened just to ping a new member. A peer has vouched for it,
+   * and in a burst of joins it is soon no neighbour any more.
+   */
+  private static final long JUST_ADDED = Duration.ofSeconds(2).toNanos();
+
   /** A member to ping. Times are on the scale of {@link World#nanoTime}. */
   private static final class Target {
     private final Member member;
+    private final long added;
     private long pinged; // when this node pinged it last
     private long contact; // when one of the two pinged the other last; see setContact
 
     private Target(Member member, long now) {
       this.member = member;
+      this.added = now;
       this.pinged = now;
       this.contact = now;
     }
@@ -300,12 +308,19 @@ final class PeerPings implements FailureDetector {
     target.pinged = lastPing;
     setContact(target, lastPing);
     planNext();
-    send(target);
+    boolean isNew = fanout.delaysFirstPings() && lastPing - target.added < JUST_ADDED;
+    if (!isNew || !needsConnection(target)) {
+      send(target);
+    }
+  }
+
+  private boolean needsConnection(Target target) {
+    return fanout.many() && !probes.isConnected(target.member.address());
   }
 
   /** Among many members there may be no connection. Its handshake must not count as silence. */
   private void send(Target target) {
-    if (!fanout.many() || probes.isConnected(target.member.address())) {
+    if (!needsConnection(target)) {
       new Ping(target.member).send();
       return;
     }

@@ -76,12 +76,13 @@ final class SwimRecords {
     return of(swim).anyMatch(record -> record.getStatus() == SwimRecord.Status.SUSPECT);
   }
 
-  /** Whether all members in it are ALIVE, and have never had to refute a suspicion. */
   static boolean hasOnlyJoins(Swim swim) {
-    return of(swim)
-        .allMatch(
-            record ->
-                record.getStatus() == SwimRecord.Status.ALIVE && record.getIncarnation() == 0);
+    return of(swim).allMatch(SwimRecords::isJoin);
+  }
+
+  /** Whether the member is ALIVE, and has never had to refute a suspicion. */
+  static boolean isJoin(SwimRecord record) {
+    return record.getStatus() == SwimRecord.Status.ALIVE && record.getIncarnation() == 0;
   }
 
   static boolean carried(SwimRecord record) {

@@ -23,7 +23,7 @@ import java.util.Map;
  * called anyway ({@link PeerTable#isUndisputed}).
  *
  * <p>Confined to the loop, except {@link #isOldNews}. <b>Bounds:</b> 2,000 members that wait to be
- * added, and 2,000 that were downloaded.
+ * added, and 2,000 that need no gossip.
  */
 final class Vouchers {
   /** A table with more new members than this is a download. */
@@ -33,7 +33,7 @@ final class Vouchers {
   private final Fanout fanout;
   private final MeshRules rules;
   private final Map<String, SwimMember> vouched = BoundedMap.fifo(Mesh.MAX_MEMBERS); // by id
-  private final Map<String, Integer> downloaded = // incarnations by member id
+  private final Map<String, Integer> oldNews = // incarnations by member id
       Collections.synchronizedMap(BoundedMap.fifo(Mesh.MAX_MEMBERS));
 
   Vouchers(PeerTable peers, Fanout fanout, MeshRules rules) {
@@ -61,10 +61,16 @@ final class Vouchers {
         .orElse(record);
   }
 
-  /** A valid message is about to be passed to scalecube, which then asks for its new members. */
-  void onReceived(Swim swim) {
+  /**
+   * A valid message is about to be passed to scalecube, which then asks for its new members.
+   *
+   * @param isAnnounced whether its sender sends {@link JoinBatches} to all
+   */
+  void onReceived(Swim swim, boolean isAnnounced) {
     boolean largeTable = fanout.isMany(SwimRecords.tableSize(swim));
-    if (!largeTable && !fanout.many()) {
+    if (isAnnounced) {
+      SwimRecords.of(swim).filter(SwimRecords::isJoin).forEach(this::markAsOldNews);
+    } else if (!largeTable && !fanout.many()) {
       return;
     }
     List<SwimRecord> believed =
@@ -79,9 +85,14 @@ final class Vouchers {
       vouched.put(id, record.getMember());
       peers.onReportedHello(hello(id, record.getDetails()));
       if (largeTable && believed.size() > MAX_GOSSIPED) {
-        downloaded.put(id, record.getIncarnation());
+        markAsOldNews(record);
       }
     }
+  }
+
+  /** The other nodes learn of this record without gossip from this one. */
+  void markAsOldNews(SwimRecord record) {
+    oldNews.put(record.getMember().getId(), record.getIncarnation());
   }
 
   /** Whether this member may be added without a call. */
@@ -96,13 +107,13 @@ final class Vouchers {
 
   /** The member was removed. If it returns, that is news. */
   void onRemoved(String memberId) {
-    downloaded.remove(memberId);
+    oldNews.remove(memberId);
   }
 
-  /** Whether a record was part of a download, and needs no gossip. Any thread. */
+  /** Whether a record was part of a download or a batch, and needs no gossip. Any thread. */
   boolean isOldNews(SwimRecord record) {
     return record.getStatus() == SwimRecord.Status.ALIVE
-        && downloaded.getOrDefault(record.getMember().getId(), -1) == record.getIncarnation();
+        && oldNews.getOrDefault(record.getMember().getId(), -1) == record.getIncarnation();
   }
 
   private boolean isUndisputed(SwimMember member) {

@@ -8,9 +8,12 @@ public final class TextCheck {
 
   /** Whether the text has no control characters and no incomplete surrogate pairs. */
   public static boolean printable(String text) {
-    for (int i = 0; i < text.length(); i = text.offsetByCodePoints(i, 1)) {
+    int i = 0;
+    while (i < text.length()) {
       int c = text.codePointAt(i);
-      if (Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE) {
+      i += Character.charCount(c);
+      if (Character.isISOControl(c)
+          || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
         return false;
       }
     }
