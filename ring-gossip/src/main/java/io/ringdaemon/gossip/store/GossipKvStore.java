@@ -45,11 +45,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -59,7 +57,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,19 +70,12 @@ import org.jspecify.annotations.Nullable;
 public final class GossipKvStore implements KvStore, Mesh.Listener {
   private static final System.Logger LOG = System.getLogger(GossipKvStore.class.getName());
   private static final Duration BROADCAST_DELAY = Duration.ofMillis(10);
-  private static final Duration COMPARE_INTERVAL = Duration.ofMillis(500);
-
-  /** Replicas are compared for this long after a change. */
-  private static final long COMPARE_AFTER_CHANGE = Duration.ofSeconds(30).toNanos();
-
   private static final Duration CLOCK_INTERVAL = Duration.ofSeconds(1);
 
   /** Also before the first purge, which must not rely on a clock that no peer has confirmed. */
   private static final Duration MIN_PURGE_PAUSE = Duration.ofSeconds(50);
 
   private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(500);
-  private static final Duration NEW_PEERS_DELAY = Duration.ofMillis(350);
-  private static final int NEW_PEERS_PER_SECOND = 3;
   private static final int MAX_TOMBSTONES = 10_000;
   private static final int MAX_WAITING_ANSWERS = 200;
   private static final int MAX_AWAITED_EXCHANGES = 64;
@@ -112,31 +102,21 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private final GossipDelay delay;
   private final ExchangeMonitor monitor;
   private final FirstContact firstContact;
+  private final ExchangeSchedule exchanges;
+  private final OtherPrograms others;
   private final MessageHistory history = new MessageHistory();
   private final Map<String, WatchedKey<?>> watched = new TreeMap<>();
   private final List<Consumer<Peer>> peerListeners = new ArrayList<>();
   private final List<Consumer<String>> nodeListeners = new ArrayList<>();
   private final List<Consumer<Key<?>>> keyListeners = new ArrayList<>();
-  private final List<Consumer<BroughtBack>> returnListeners = new ArrayList<>();
-  private final RepeatedRemovals removals = new RepeatedRemovals();
-
-  /** Keys whose entries with impossible timestamps will be removed again soon. */
-  private final Set<String> scheduledRemovals = new HashSet<>();
-
-  private final Set<NodeLife> newPeers = new LinkedHashSet<>();
   private final Map<NodeLife, CompletableFuture<Void>> awaitedExchanges =
       BoundedMap.fifo(MAX_AWAITED_EXCHANGES);
   private volatile Collection<Replica.KeyValue<?>> keyValues = List.of();
   private boolean broadcastScheduled;
   private @Nullable PeriodicTask broadcasts; // runs while changes are queued
-  private @Nullable PeriodicTask comparisons; // runs for a while after a change
-  private long changedAt;
-  private boolean newPeersScheduled;
-  private long newPeersSecond;
-  private int newPeersThisSecond;
   private final LogLimiter logLimiter = new LogLimiter();
   private boolean clockProblemLogged;
-  private @Nullable PeriodicTask exchanges;
+
   private Loop.Timer nextPurge = () -> {};
   private boolean stopped;
 
@@ -174,7 +154,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     this.world = world;
     this.mesh = mesh;
     this.clocks = new TrustedClock(world, clockStore);
-    this.changedAt = world.nanoTime();
+
     this.config = config;
     this.codec = new MessageCodec(codecs);
     this.codecIds = codecs.stream().<String>map(Codec::id).toList();
@@ -201,6 +181,9 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
             monitor,
             replica,
             (key, id) -> execute(replica.withdraw(key, id, clocks.instant())));
+    this.exchanges =
+        new ExchangeSchedule(world, mesh, routing, replica, monitor, firstContact, this::execute);
+    this.others = new OtherPrograms(world(), mesh, routing, replica, dskit, this);
   }
 
   /** Starts the mesh; completes when it is bound. */
@@ -210,9 +193,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
             () -> {
               monitor.start();
               checkClock();
-              exchanges =
-                  PeriodicTask.start(
-                      world, config.pullPushInterval(), 0.2, this::exchangeWithRandomPeer);
+              exchanges.start(config.pullPushInterval());
               schedulePurge();
             });
   }
@@ -230,9 +211,10 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     stopped = true;
     monitor.stop();
     nextPurge.cancel();
-    Stream.of(exchanges, broadcasts, comparisons)
-        .filter(Objects::nonNull)
-        .forEach(PeriodicTask::stop);
+    exchanges.stop();
+    if (broadcasts != null) {
+      broadcasts.stop();
+    }
   }
 
   /**
@@ -317,7 +299,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
 
   /** Calls {@code listener} on the loop after a removal had to be repeated. */
   public void listenToReturns(Consumer<BroughtBack> listener) {
-    returnListeners.add(listener);
+    others.listenToReturns(listener);
   }
 
   private void livenessChanged(String node) {
@@ -348,7 +330,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       restarts.add(new Message.RestartAge(mesh.self().id(), 0), world.nanoTime());
     }
     execute(todo);
-    removeImpossible(key, before, removals.onLocalChange(key, before, after));
+    others.onLocalChange(key, before, after);
     return CompletableFuture.completedFuture(replica.get(key));
   }
 
@@ -365,59 +347,6 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   @Override
   public <V extends Mergeable<V>> void sentTo(Key<V> key, V entries, Collection<NodeLife> nodes) {
     replica.sentTo(key.name(), entries.content(), nodes);
-  }
-
-  /**
-   * Makes other programs drop removed entries with impossible timestamps, which would win over a
-   * usual tombstone (docs/dev/reference/memberlist.md, "Rings").
-   */
-  private <V extends Mergeable<V>> void removeImpossible(Key<V> key, V before, List<String> ids) {
-    List<String> impossible = RepeatedRemovals.impossible(before, ids, clocks.instant());
-    if (!impossible.isEmpty()) {
-      V tombstones = before.removed(impossible, Long.MAX_VALUE);
-      Updates removal = new Updates(List.of(new Update<>(key, tombstones)));
-      routing.reachable().stream()
-          .filter(Mesh::isOtherProgram)
-          .forEach(peer -> sendToOther(peer, removal));
-    }
-  }
-
-  /**
-   * Other programs don't remember such a removal. If two of them exchange their values at that
-   * moment, the entry returns. So it is removed again until that succeeds, each time after a random
-   * delay.
-   */
-  private <V extends Mergeable<V>> void removeImpossibleSoon(
-      Key<V> key, V received, List<String> ids) {
-    if (!ids.isEmpty() && scheduledRemovals.add(key.name())) {
-      world
-          .loop()
-          .after(
-              Duration.ofMillis(1_000 + world.chance().nextInt(4_000)),
-              () -> {
-                scheduledRemovals.remove(key.name());
-                V held = replica.get(key); // the instance may have registered again
-                removeImpossible(key, received, removals.broughtBack(key, received, held));
-              });
-    }
-  }
-
-  /** Removes what another program brought back. */
-  private <V extends Mergeable<V>> void removeAgain(NodeLife from, Update<V> update) {
-    Key<V> key = update.key();
-    V received = update.value();
-    V held = replica.get(key);
-    Instant now = clocks.instant();
-    List<String> all = removals.broughtBack(key, received, held);
-    removeImpossibleSoon(key, received, RepeatedRemovals.impossible(received, all, now));
-    List<String> ids = RepeatedRemovals.outdated(held, all, now);
-    if (!ids.isEmpty()) {
-      V tombstones = received.removed(ids, RepeatedRemovals.date(now));
-      var unused = cas(key, value -> value.merge(tombstones).value());
-      ids.stream()
-          .map(id -> new BroughtBack(key.name(), id, from))
-          .forEach(event -> returnListeners.forEach(listener -> listener.accept(event)));
-    }
   }
 
   @Override
@@ -535,14 +464,11 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     firstContact.beforeSending();
     if (peer.state() == PeerState.ALIVE) {
       liveness.removeReport(peer.id());
-      if (!Mesh.isOtherProgram(peer.id())) {
-        newPeers.add(peer.id());
-        exchangeWithNewPeers();
-      }
+      exchanges.onAlive(peer.id());
       startBroadcasts();
-      startComparisons();
+      exchanges.startComparisons();
     } else if (!peer.state().reachable()) {
-      newPeers.remove(peer.id());
+      exchanges.onGone(peer.id());
       monitor.onEnded(peer.id());
     }
     peerListeners.forEach(listener -> listener.accept(peer));
@@ -655,7 +581,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
         from,
         first
             ? new Updates(
-                received.updates().stream().<Update<?>>map(this::withForgottenRemovals).toList())
+                received.updates().stream().<Update<?>>map(others::withForgottenRemovals).toList())
             : received,
         state.length);
     if (routing.randomReachablePeer().isEmpty()) { // ring-daemons know more, such as who leads
@@ -674,43 +600,10 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     }
   }
 
-  /**
-   * Other programs forget removals after some minutes. If this node had no contact for longer, what
-   * is missing in their values was removed. Otherwise this node would bring it back.
-   */
-  private <V extends Mergeable<V>> Update<V> withForgottenRemovals(Update<V> received) {
-    if (isDeletion(received)) {
-      return received;
-    }
-    V held = replica.get(received.key());
-    Set<String> missing = new LinkedHashSet<>(held.writtenByOthers());
-    received.value().content().forEach(missing::remove);
-    Map<Long, List<String>> byTimestamp = new TreeMap<>();
-    held.only(List.copyOf(missing))
-        .eachEntry(
-            (id, timestamp, hash) ->
-                byTimestamp.computeIfAbsent(timestamp, any -> new ArrayList<>()).add(id));
-    byTimestamp.keySet().removeIf(at -> !RepeatedRemovals.mayBeForgotten(at, clocks.instant()));
-    V value = received.value();
-    for (Map.Entry<Long, List<String>> removed : byTimestamp.entrySet()) {
-      value = value.merge(held.removed(removed.getValue(), removed.getKey())).value();
-    }
-    return new Update<>(received.key(), value);
-  }
-
-  /** Other programs don't know which keys were deleted here, and write them anew. */
-  private <V extends Mergeable<V>> Update<V> inGeneration(Update<V> update) {
-    return isDeletion(update) ? update : replica.inGeneration(update);
-  }
-
-  private static boolean isDeletion(Update<?> update) {
-    return update.generation() > 0;
-  }
-
   /** Values from another program. */
   private void merge(NodeLife from, Updates received, int bytes) {
     Updates updates =
-        new Updates(received.updates().stream().<Update<?>>map(this::inGeneration).toList());
+        new Updates(received.updates().stream().<Update<?>>map(others::inGeneration).toList());
     metrics.received(updates.kind(), bytes);
     List<Directive> todo = replica.onMessage(from, updates, eventTime());
     List<String> changed = changed(todo);
@@ -719,7 +612,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     }
     history.received(world.now(), from, bytes, updates, changed);
     execute(todo, this::notifyWatchersLater);
-    updates.updates().forEach(update -> removeAgain(from, update));
+    updates.updates().forEach(update -> others.removeAgain(from, update));
   }
 
   private static List<String> changed(List<Directive> todo) {
@@ -730,67 +623,6 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       }
     }
     return List.copyOf(keys);
-  }
-
-  /** Exchanges state with new peers, at most {@link #NEW_PEERS_PER_SECOND}. */
-  private void exchangeWithNewPeers() {
-    if (world.nanoTime() - newPeersSecond > Duration.ofSeconds(1).toNanos()) {
-      newPeersSecond = world.nanoTime();
-      newPeersThisSecond = 0;
-    }
-    while (!newPeers.isEmpty() && newPeersThisSecond < NEW_PEERS_PER_SECOND) {
-      NodeLife next = newPeers.iterator().next();
-      newPeers.remove(next);
-      if (NewPeerSample.includes(mesh.reachablePeers(), world.chance())
-          && (routing.gossipsWith(next) || !firstContact.isDone())) {
-        newPeersThisSecond++;
-        execute(replica.exchange(next, world.nanoTime()));
-      }
-    }
-    if (!newPeers.isEmpty() && !newPeersScheduled) {
-      newPeersScheduled = true;
-      world
-          .loop()
-          .after(
-              NEW_PEERS_DELAY,
-              () -> {
-                newPeersScheduled = false;
-                exchangeWithNewPeers();
-              });
-    }
-  }
-
-  private void startComparisons() {
-    if (comparisons == null && !stopped) {
-      comparisons =
-          PeriodicTask.startWithRandomDelay(
-              world, COMPARE_INTERVAL, 0.3, this::compareWithRandomPeer);
-    }
-  }
-
-  /** Until the first state exchange is complete, exchanges state with any reachable peer. */
-  private void compareWithRandomPeer() {
-    routing.changed(); // a peer's zone may have changed
-    boolean contacted = firstContact.isDone();
-    boolean settled = contacted && world.nanoTime() - changedAt >= COMPARE_AFTER_CHANGE;
-    if (comparisons != null && (settled || routing.reachable().isEmpty())) {
-      comparisons.stop();
-      comparisons = null;
-    } else if (contacted && monitor.idle()) { // a digest has no answer, so its loss isn't noticed
-      exchangeWithRandomPeer();
-    } else if (contacted) {
-      routing.peerToCompareWith().ifPresent(peer -> execute(replica.compare(peer)));
-    } else {
-      routing
-          .randomReachablePeer()
-          .filter(peer -> !replica.isBehind(peer, world.nanoTime()))
-          .ifPresent(peer -> execute(replica.exchange(peer, world.nanoTime())));
-    }
-  }
-
-  private void exchangeWithRandomPeer() {
-    routing.changed();
-    routing.randomPeer().ifPresent(peer -> execute(replica.exchange(peer, world.nanoTime())));
   }
 
   private EventTime eventTime() {
@@ -870,8 +702,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     }
     List<String> changed = changed(directives);
     if (!changed.isEmpty()) {
-      changedAt = world.nanoTime();
-      startComparisons();
+      exchanges.onValueChanged();
       keyValues = replica.keyValues();
     }
     for (String name : changed) {
@@ -953,7 +784,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private void send(NodeLife to, Encoded message) {
     if (Mesh.isOtherProgram(to)) {
       if (message.message instanceof Updates updates) {
-        sendToOther(to, updates);
+        others.send(to, updates);
       }
       return;
     }
@@ -962,10 +793,6 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       metrics.sent(message.message.kind(), bytes, routing.inOtherZone(to));
       history.sent(world.now(), to, bytes, message.message);
     }
-  }
-
-  private void sendToOther(NodeLife to, Updates updates) {
-    dskit.encode(updates).forEach(bytes -> mesh.send(to, bytes));
   }
 
   private <V extends Mergeable<V>> void notifyWatchers(WatchedKey<V> watchedKey) {

@@ -9,6 +9,7 @@ import io.ringdaemon.time.World;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +29,9 @@ import java.util.TreeMap;
  * <p>Confined to the loop.
  */
 final class Routing {
+  /** So many peers can all call each other at once. */
+  static final int FEW = 8;
+
   private static final int BRIDGES = 2;
 
   /** The limit of retransmissions lets a change go to at least this many peers. */
@@ -182,6 +186,16 @@ final class Routing {
   /** A random peer in any zone. */
   Optional<NodeLife> randomReachablePeer() {
     return randomPeers(ringDaemons(reachable()), 1).stream().findFirst();
+  }
+
+  /**
+   * A peer to ask for the first values. Nodes that start together wait for the oldest ({@link
+   * FirstContact}), so among many a random one would seldom answer.
+   */
+  Optional<NodeLife> peerForFirstValues() {
+    List<NodeLife> daemons = ringDaemons(reachable());
+    return randomPeers(daemons, daemons.size() > FEW ? FEW : 1).stream()
+        .min(Comparator.comparingLong(NodeLife::life));
   }
 
   /** Other programs receive changes, but can't compare values with this node. */
