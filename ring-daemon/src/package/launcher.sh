@@ -73,16 +73,32 @@ set_class_path() {
   class_path=$command_path$class_path
 }
 
-# The optimizing compiler is for code that runs thousands of times a second. By default it would also compile, for an hour, what an
-# idle daemon does a few times a second: half of all its work.
-compiling="-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=100000"
-compiling="$compiling -XX:Tier4BackEdgeThreshold=500000"
-# All other code would run much more slowly, to collect a profile for that compiler. The interpreter collects it instead. Calls are
-# still counted: otherwise they seem rare and aren't inlined, which halves the samples that the proxy forwards.
-compiling="$compiling -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfilingStartPercentage=33"
-compiling="$compiling -XX:-C1ProfileBranches -XX:-C1ProfileVirtualCalls -XX:-C1ProfileCheckcasts"
-# Java would start up to a dozen compilers, which compete with a daemon that has just started, and take memory.
-compiling="$compiling -XX:CICompilerCount=2"
+# Whether $java is Java 17.
+is_java_17() {
+  ring_daemon_line=$(readlink -f "$java") || return 1
+  grep -qs '^JAVA_VERSION="17[."]' "${ring_daemon_line%/bin/java}/release"
+}
+
+inlining="-XX:C1MaxInlineSize=60 -XX:C1InlineStackLimit=10"
+
+# Sets compiling: the options of the default profile for the compilers of $java.
+set_compiling() {
+  # The optimizing compiler is for code that runs thousands of times a second. By default it would also compile, for an hour, what an
+  # idle daemon does a few times a second: half of all its work.
+  compiling="-XX:Tier4InvocationThreshold=150000 -XX:Tier4MinInvocationThreshold=60000 -XX:Tier4CompileThreshold=300000"
+  compiling="$compiling -XX:Tier4BackEdgeThreshold=500000"
+  # All other code would run much more slowly, to collect a profile for that compiler. The interpreter collects it instead.
+  compiling="$compiling -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfilingStartPercentage=33"
+  compiling="$compiling -XX:Tier3InvocationThreshold=600 -XX:Tier3MinInvocationThreshold=300"
+  compiling="$compiling -XX:-C1ProfileBranches -XX:-C1ProfileVirtualCalls -XX:-C1ProfileCheckcasts"
+  # Java 17 inlines a call that the interpreter has seen 100 times. Later ones compare that count with all runs of the method, so
+  # their compiled code must go on counting.
+  if is_java_17; then
+    compiling="$compiling -XX:-C1ProfileCalls -XX:-C1ProfileInlinedCalls $inlining"
+  fi
+  # Java would start up to a dozen compilers, which compete with a daemon that has just started, and take memory.
+  compiling="$compiling -XX:CICompilerCount=2"
+}
 
 # A command ends before compiling pays, unless it has TLS or a long response.
 briefly="-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10"
@@ -130,9 +146,12 @@ add_daemon_flags() {
       ;;
   esac
   case ${RING_DAEMON_PROFILE:-default} in
-    default) flags="$flags $compiling" ;;
+    default)
+      set_compiling
+      flags="$flags $compiling"
+      ;;
     quick) # for locks, the optimizing compiler pays only after minutes of full load
-      flags="$flags -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 -XX:C1MaxInlineSize=60 -XX:C1InlineStackLimit=10"
+      flags="$flags -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 $inlining"
       flags="$flags -XX:+UseTransparentHugePages ${heap_mib:+-Xms64m}" # a heap that the user has sized may be smaller
       ;;
     small) flags="$flags -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -Xms12m -Xmn2m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30" ;;
@@ -141,7 +160,8 @@ add_daemon_flags() {
       exit 2
       ;;
   esac
-  flags="$flags $resting"
+  # Netty would load Java's flight recorder, and take stack traces to find leaks. The tests look for those.
+  flags="$flags $resting -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled"
 }
 
 # Becomes the daemon or command: same process id.

@@ -78,11 +78,12 @@ public sealed interface LockCommand extends Command {
 
     @Override
     public String holder() {
-      return operations.stream()
-          .map(Operation::session)
-          .filter(it -> !it.isEmpty())
-          .findFirst()
-          .orElse("");
+      for (Operation operation : operations) {
+        if (!operation.session().isEmpty()) {
+          return operation.session();
+        }
+      }
+      return "";
     }
 
     @Override
@@ -97,7 +98,11 @@ public sealed interface LockCommand extends Command {
 
     @Override
     public int memory() {
-      return operations.stream().mapToInt(Operation::size).sum();
+      int bytes = 0;
+      for (Operation operation : operations) {
+        bytes += operation.size();
+      }
+      return bytes;
     }
   }
 

@@ -118,7 +118,7 @@ public final class Startup {
 
   private Daemon startParts(boolean bootstrap) {
     DataDir dataDir = openDataDir(bootstrap);
-    ConfigCheck.warnings(first).forEach(warning -> LOG.log(Level.WARNING, warning));
+
     HttpCredentials credentials =
         parts.add(
             new HttpCredentials(first.server().files(), () -> current().secretFiles(), metrics),
@@ -182,6 +182,8 @@ public final class Startup {
     }
     Gate gate = new Gate(credentials::accounts, metrics);
     routes.complete(refusedJobs.watch(WebRoutes.of(daemon, metrics, HttpFront.guard(first), gate)));
+    // Finding these takes a tenth of the start, so the first answers don't wait for it.
+    ConfigCheck.warnings(first).forEach(warning -> LOG.log(Level.WARNING, warning));
     var unused = daemon.whenLoaded().thenRunAsync(watchdog::ready, node.answers());
     return daemon;
   }

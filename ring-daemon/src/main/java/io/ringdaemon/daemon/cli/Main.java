@@ -161,13 +161,13 @@ public final class Main extends CliCommand {
     }
     boolean runs = args.length > 0 && args[0].equals("run");
     Updates.prepare(runs || (args.length > 0 && args[0].equals("attach")));
-    if (runs) {
-      shortenNameCache();
-    }
     // Loading these takes about as long as reading the command line.
     Thread preparing = new Thread(runs ? Defaults::load : DaemonClient::prepare, "prepare");
     preparing.setDaemon(true);
     preparing.start();
+    if (runs) {
+      shortenNameCache();
+    }
     // Otherwise picocli opens every jar to look for Groovy, and prepares types that no option has.
     System.setProperty("picocli.disable.closures", "true");
     System.setProperty("picocli.converters.excludes", "java[.](sql|time)[.].*");

@@ -5,17 +5,25 @@ import io.ringdaemon.daemon.assembly.Startup;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.HostPort;
+import io.ringdaemon.daemon.config.RecommendedOption;
+import io.ringdaemon.daemon.config.RecommendedOption.Scope;
 import io.ringdaemon.daemon.config.ShorthandFlags;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonOptions;
 import io.ringdaemon.daemon.local.LogFormat;
 import io.ringdaemon.daemon.local.LogLevel;
 import io.ringdaemon.daemon.local.LogSetup;
+import io.ringdaemon.gossip.mesh.security.KeyRing;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,9 +32,9 @@ import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine;
 
 /**
- * Uses every part of two daemons on free loopback ports once, so that the launcher can archive the
- * classes they need: also those of a leader that leaves and of the one that follows, which would
- * else be loaded while nobody leads. Commands have an archive of their own, so {@link
+ * Uses every part of a few daemons on free loopback ports once, so that the launcher can archive
+ * the classes they need: also those of a leader that leaves and of the one that follows, which
+ * would else be loaded while nobody leads. Commands have an archive of their own, so {@link
  * CommandWarmup} runs as another process. Ends normally after at most {@link #MAX_SECONDS},
  * whatever fails.
  */
@@ -34,7 +42,14 @@ public final class Warmup {
   private static final long MAX_SECONDS = 30;
   private static final List<String> SETTINGS = List.of("rings.default.tokens_observe_period=100ms");
   private static final List<String> LOOKS =
-      List.of("/", "/ring", "/ring?key=some", "/memberlist", "/metrics", "/ready");
+      List.of(
+          "/",
+          "/ring",
+          "/ring?key=some",
+          "/memberlist",
+          "/metrics",
+          "/ready",
+          "/api/v1/rings/default");
 
   private Warmup() {}
 
@@ -44,6 +59,7 @@ public final class Warmup {
     LogSetup.start(LogLevel.INFO, LogFormat.TEXT);
     Daemon one = Startup.start(config("one", args[0], List.of()), false);
     Daemon other = Startup.start(config("other", args[0], List.of(one.gossipAddress())), false);
+    runLikeHosts(args[0]);
     while (!ready(one) || !ready(other) || !(leads(one) || leads(other))) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
     }
@@ -54,7 +70,7 @@ public final class Warmup {
     while (!leads(second)) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
-    runThird(args[0]);
+
     runCommands(second, Path.of(args[0]), List.of(args).subList(1, args.length));
     leave(second);
     System.exit(0);
@@ -82,16 +98,37 @@ public final class Warmup {
     LOOKS.forEach(path -> status(daemon, path));
   }
 
+  /** Starts two daemons with what {@code init} turns on, such as encryption and a voter. */
+  private static void runLikeHosts(String directory) throws IOException {
+    Path keys = Files.createTempFile(Path.of(directory), "gossip", ".keys");
+    Files.writeString(keys, KeyRing.generate(256, new SecureRandom()));
+    String voter;
+    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      voter = "127.0.0.1:" + free.getLocalPort();
+    }
+    List<String> options = new ArrayList<>(SETTINGS);
+    options.add("memberlist.encryption_keys_file=" + keys);
+    options.add("memberlist.join_members=[" + voter + "]");
+    options.add("rings.default.leader_election.voters=[" + voter + "]");
+    RecommendedOption.of(EnumSet.of(Scope.LASTING, Scope.VOTERS))
+        .forEach(it -> options.add(String.join(".", it.path()) + "=" + it.value()));
+    runInBackground("voter", voter, directory, options);
+    runInBackground("host", "127.0.0.1:0", directory, options);
+  }
+
   /** Starts a daemon as users do, and doesn't wait for it: the commands take longer. */
-  private static void runThird(String directory) {
-    String[] line = {
-      "run",
-      "--node-name=third",
-      "--http=127.0.0.1:0",
-      "--bind=127.0.0.1:0",
-      "--data-dir=" + directory + "/third"
-    };
-    new Thread(() -> Main.execute(line)).start();
+  private static void runInBackground(
+      String name, String gossipAddress, String directory, List<String> options) {
+    List<String> line =
+        new ArrayList<>(
+            List.of(
+                "run",
+                "--node-name=" + name,
+                "--http=127.0.0.1:0",
+                "--bind=" + gossipAddress,
+                "--data-dir=" + directory + "/" + name));
+    options.forEach(option -> line.add("--set=" + option));
+    new Thread(() -> Main.execute(line.toArray(String[]::new))).start();
   }
 
   private static void runCommands(Daemon daemon, Path directory, List<String> line)

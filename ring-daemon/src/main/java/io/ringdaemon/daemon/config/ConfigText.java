@@ -29,10 +29,10 @@ public final class ConfigText {
   static ObjectNode differenceTree(DaemonConfig config) {
     ObjectNode whole = ConfigMapper.tree(config);
     ObjectNode defaults = ConfigMapper.tree(Defaults.CONFIG);
-    ObjectNode ringDefaults = ConfigMapper.tree(Defaults.RING);
+    ObjectNode ringDefaults = (ObjectNode) defaults.at("/rings/default");
     ObjectNode difference = difference(whole, defaults);
     difference.remove(List.of("rings", "partition_rings"));
-    if (!config.rings().equals(Defaults.CONFIG.rings())) {
+    if (!whole.path("rings").equals(defaults.path("rings"))) {
       ObjectNode rings = difference.putObject("rings");
       config
           .rings()

@@ -20,8 +20,10 @@ import tools.jackson.databind.node.ObjectNode;
 final class ConfigTree {
   private static final String RINGS = "rings";
   private static final String PARTITION_RINGS = "partition_rings";
-  private static final ObjectNode HOOK = Defaults.elementOptions("on_leader_start");
-  private static final ObjectNode CHECK = Defaults.elementOptions("checks");
+
+  // The lists in defaults.yaml above which the options of their elements stand.
+  private static final String HOOK = "on_leader_start";
+  private static final String CHECK = "checks";
 
   private ConfigTree() {}
 
@@ -184,8 +186,9 @@ final class ConfigTree {
 
   /** Each map in a list gets the options it does not write; unknown ones are failures. */
   private static void complete(
-      Layer whole, JsonPointer list, ObjectNode usual, List<BindFailure> failures) {
-    if (whole.options().at(list) instanceof ArrayNode elements) {
+      Layer whole, JsonPointer list, String kind, List<BindFailure> failures) {
+    if (whole.options().at(list) instanceof ArrayNode elements && !elements.isEmpty()) {
+      ObjectNode usual = Defaults.elementOptions(kind);
       int before = failures.size();
       for (int i = 0; i < elements.size(); i++) {
         if (elements.get(i) instanceof ObjectNode written) {

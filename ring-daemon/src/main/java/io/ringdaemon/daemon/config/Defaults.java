@@ -6,8 +6,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -19,6 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class Defaults {
   private static final String FILE = "defaults.yaml";
+  private static final String ELEMENT_COMMENT = "#   ";
 
   /** The file with its comments. */
   public static final String TEXT = read();
@@ -97,11 +96,18 @@ public final class Defaults {
 
   /** Every option of an element of {@code list}, which is the name of an option. */
   static ObjectNode elementOptions(String list) {
-    Matcher comment = Pattern.compile("((?: *#   .*\n)+) *" + list + ":").matcher(TEXT);
-    if (!comment.find()) {
-      throw new IllegalStateException(FILE + " has no options for the elements of " + list);
+    StringBuilder comment = new StringBuilder();
+    for (String indented : TEXT.split("\n", -1)) {
+      String line = indented.stripLeading();
+      if (line.startsWith(ELEMENT_COMMENT)) {
+        comment.append(line.substring(ELEMENT_COMMENT.length())).append('\n');
+      } else if (!comment.isEmpty() && line.startsWith(list + ":")) {
+        return YamlSource.read(FILE, comment.toString()).options();
+      } else {
+        comment.setLength(0);
+      }
     }
-    return YamlSource.read(FILE, comment.group(1).replaceAll("(?m)^ *#   ", "")).options();
+    throw new IllegalStateException(FILE + " has no options for the elements of " + list);
   }
 
   private static String read() {

@@ -16,6 +16,7 @@ import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -170,11 +171,13 @@ final class KeyApi {
   }
 
   private static void checkConflicts(Params query, String... names) {
-    List<String> given = Stream.of(names).filter(query::has).sorted().toList();
+    List<String> given = new ArrayList<>(List.of(names));
+    given.removeIf(name -> !query.has(name));
     if (given.size() > 1) {
       throw HttpProblem.badRequest(
           "Conflicting flags: "
               + given.stream()
+                  .sorted()
                   .map(name -> name + "=" + query.text(name))
                   .collect(Collectors.joining("&")));
     }

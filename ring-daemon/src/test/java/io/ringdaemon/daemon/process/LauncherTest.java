@@ -150,6 +150,23 @@ class LauncherTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"17, false", "17.0.15, false", "21.0.7, true", "25, true"})
+  void onlyJava17StopsCountingCalls(String version, boolean counts) {
+    String script =
+"""
+echo "JAVA_VERSION=\\"$VERSION\\"" >release
+ln -s bin/java link
+java=$0/link
+set_compiling
+echo "$compiling"
+""";
+
+    String options = run(script, Map.of("VERSION", version)).output();
+    assertThat(options).contains("Tier4");
+    assertThat(options.contains("-XX:-C1ProfileCalls")).isEqualTo(!counts);
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "true, fits",
     "ln -s bin/java link; java=link, fits",

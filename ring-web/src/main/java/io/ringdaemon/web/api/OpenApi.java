@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -20,18 +21,23 @@ import tools.jackson.databind.JsonNode;
 final class OpenApi {
   private static final String SCHEMAS = "#/components/schemas/";
 
+  /** Parsed on first use, which most daemons never see. */
+  private static final class Document {
+    static final JsonNode TREE = Json.tree(read());
+  }
+
   private final DaemonState state;
-  private final Response json;
-  private final JsonNode document;
+  private @Nullable Response json; // guarded by this; made on first use
 
   OpenApi(DaemonState state) {
     this.state = state;
-    String text = read().replace("\"RELEASE\"", Json.write(state.snapshot().node().release()));
-    this.json = Response.json(200, text).with("ETag", "\"%08x\"".formatted(text.hashCode()));
-    this.document = Json.tree(text);
   }
 
-  Response json(Request request) {
+  synchronized Response json(Request request) {
+    if (json == null) {
+      String text = read().replace("\"RELEASE\"", Json.write(state.snapshot().node().release()));
+      json = Response.json(200, text).with("ETag", "\"%08x\"".formatted(text.hashCode()));
+    }
     return json;
   }
 
@@ -42,11 +48,11 @@ final class OpenApi {
 
   Response page(Request request) {
     List<ApiPage.Section> sections = new ArrayList<>();
-    for (JsonNode tag : document.path("tags")) {
+    for (JsonNode tag : Document.TREE.path("tags")) {
       sections.add(section(tag));
     }
     List<ApiPage.Shape> shapes = new ArrayList<>();
-    document
+    Document.TREE
         .at("/components/schemas")
         .forEachEntry(
             (name, schema) ->
@@ -56,14 +62,14 @@ final class OpenApi {
         ApiPage.render(
             state.snapshot(),
             request,
-            document.at("/info/description").asString(""),
+            Document.TREE.at("/info/description").asString(""),
             sections,
             shapes));
   }
 
   private ApiPage.Section section(JsonNode tag) {
     List<ApiPage.Operation> operations = new ArrayList<>();
-    document
+    Document.TREE
         .path("paths")
         .forEachEntry(
             (path, methods) ->
@@ -180,7 +186,7 @@ final class OpenApi {
 
   private JsonNode resolved(JsonNode node) {
     String ref = word(node, "$ref");
-    return ref.startsWith("#") ? document.at(ref.substring(1)) : node;
+    return ref.startsWith("#") ? Document.TREE.at(ref.substring(1)) : node;
   }
 
   private static String word(JsonNode node, String name) {

@@ -9,6 +9,7 @@ import io.prometheus.metrics.instrumentation.jvm.JvmMemoryMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmThreadsMetrics;
 import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.ringdaemon.metrics.Latency;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.web.RingStatus;
@@ -61,14 +62,23 @@ public final class PrometheusMetrics implements Metrics {
   }
 
   private final PrometheusRegistry registry = new PrometheusRegistry();
-  private final Scrapes scrapes =
-      new Scrapes(() -> registry.scrape(name -> !name.startsWith(MEMORY_POOLS)));
+  private final Scrapes scrapes = new Scrapes(this::collect);
   private final Map<String, Family<LongAdder>> counters = new ConcurrentHashMap<>();
   private final Map<String, Family<DoubleSupplier>> gauges = new ConcurrentHashMap<>();
   private final Map<String, Family<Latency>> latencies = new ConcurrentHashMap<>();
 
-  /** With metrics of the JVM and its process. */
-  public PrometheusMetrics() {
+  private boolean hasJvmMetrics; // guarded by scrapes
+
+  /** The metrics of the JVM load its management classes, so they wait for the first scrape. */
+  private MetricSnapshots collect() {
+    if (!hasJvmMetrics) {
+      hasJvmMetrics = true;
+      registerJvmMetrics();
+    }
+    return registry.scrape(name -> !name.startsWith(MEMORY_POOLS));
+  }
+
+  private void registerJvmMetrics() {
     JvmMemoryMetrics.builder().register(registry);
     JvmBufferPoolMetrics.builder().register(registry);
     JvmGarbageCollectorMetrics.builder().register(registry);

@@ -7,7 +7,6 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.internal.OverloadedException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,12 +71,14 @@ public final class Router implements HttpHandler {
   private record Route(
       List<String> pattern,
       boolean hasRemainder,
+      String sortKey,
       TreeMap<String, Action> byMethod,
       Map<Integer, RouteMetrics> metricsByStatus) {
     Route(List<String> pattern) {
       this(
           pattern,
           !pattern.isEmpty() && isRemainder(pattern.get(pattern.size() - 1)),
+          sortKeyOf(pattern),
           new TreeMap<>(),
           new ConcurrentHashMap<>());
     }
@@ -100,8 +101,8 @@ public final class Router implements HttpHandler {
       return true;
     }
 
-    /** Sort key: more specific routes come first. */
-    String sortKey() {
+    /** More specific routes come first. */
+    private static String sortKeyOf(List<String> pattern) {
       StringBuilder marks = new StringBuilder();
       pattern.forEach(
           segment -> marks.append(isRemainder(segment) ? '2' : isParam(segment) ? '1' : '0'));
@@ -156,7 +157,8 @@ public final class Router implements HttpHandler {
   private final ErrorPage errors;
   private final Metrics metrics;
   private final AuditLog audit = new AuditLog();
-  private final List<Route> routes = new ArrayList<>();
+  private final List<Route> routes = new ArrayList<>(); // by sort key
+  private final Map<List<String>, Route> routesByPattern = new HashMap<>();
   private final Map<String, Consumer<Request>> checksOfLimited = new HashMap<>(); // by route
 
   private volatile Match last = new Match("?", List.of(), Optional.empty()); // no path has "?"
@@ -189,20 +191,19 @@ public final class Router implements HttpHandler {
   }
 
   public Router on(String method, String pattern, Access access, HttpHandler handler) {
-    List<String> segments = split(pattern);
-    Route route =
-        routes.stream()
-            .filter(other -> other.pattern.equals(segments))
-            .findFirst()
-            .orElseGet(
-                () -> {
-                  Route added = new Route(segments);
-                  routes.add(added);
-                  routes.sort(Comparator.comparing(Route::sortKey));
-                  return added;
-                });
+    Route route = routesByPattern.computeIfAbsent(split(pattern), this::addRoute);
     route.byMethod.put(method, new Action(access, handler));
     return this;
+  }
+
+  private Route addRoute(List<String> pattern) {
+    Route added = new Route(pattern);
+    int index = routes.size();
+    while (index > 0 && routes.get(index - 1).sortKey.compareTo(added.sortKey) > 0) {
+      index--;
+    }
+    routes.add(index, added);
+    return added;
   }
 
   /**
