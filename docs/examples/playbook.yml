@@ -4,6 +4,7 @@
 #
 # The group "ring" lists the hosts by names or addresses at which they reach each other. Add new ones at its end. The first three vote.
 # A host that is down is left out. Run the playbook again when it is back.
+# Once there is a cluster, one of its hosts must be up. Otherwise the new hosts begin a second cluster.
 - name: Find the hosts that are up, and those that are in the cluster
   hosts: ring
   become: true

@@ -134,7 +134,7 @@ public final class InitCommand extends CliCommand {
   @Option(
       names = "--keep",
       description =
-          "Keep this host's name, address, port, --witness and --open-pages, unless they are given. Alone, it changes only these.")
+          "Keep this host's name, address, port, --witness, --open-pages and options for the store, unless they are given. It needs no --hosts or --join.")
   private boolean keep;
 
   @Mixin private StoreFlags store = new StoreFlags();
@@ -217,15 +217,25 @@ public final class InitCommand extends CliCommand {
     }
   }
 
+  /** Empty if the host's files are incomplete. Then init writes them from what it is given. */
+  private static Optional<JoinToken> presentCluster(Path dir) {
+    try {
+      return Optional.of(NodeSetup.readToken(dir));
+    } catch (ConfigException | CommandFailure | SecretFileException broken) {
+      return Optional.empty();
+    }
+  }
+
   private JoinToken cluster(Installation installation, boolean keepsOptions) throws IOException {
     if (isKeepAlone()) {
       new SetupFiles(installation).requireSetUp();
       return NodeSetup.readToken(installation.dir()).withOpenPages(host.openPages());
     }
+    Optional<JoinToken> kept = keepsOptions ? presentCluster(installation.dir()) : Optional.empty();
     if (!join) {
-      return ownToken(installation);
+      return ownToken(installation, kept);
     }
-    JoinToken token = givenToken();
+    JoinToken token = givenToken(kept);
     return token.withOpenPages(host.openPages() || (token.openPages() && !keepsOptions));
   }
 
@@ -235,17 +245,19 @@ public final class InitCommand extends CliCommand {
       before
           .map(it -> given.dropped(it, HostOptions.read(dir)))
           .orElse(List.of())
-          .forEach(
-              it ->
-                  warn(
-                      "Turned off %s, because this init doesn't repeat it. To keep a host's options, use --keep."
-                          .formatted(it)));
+          .forEach(this::warnOfLoss);
       ConfigSources.withFolderBeside(dir.resolve(NodeSetup.CONFIG))
           .overrides(Map.of())
           .forEach(this::warn);
     } catch (ConfigException broken) {
       warn(broken.problems().get(0));
     }
+  }
+
+  private void warnOfLoss(String option) {
+    warn(
+        "Turned off %s, because this init doesn't repeat it. To keep a host's options, use --keep."
+            .formatted(option));
   }
 
   private void warn(String text) {
@@ -262,6 +274,8 @@ public final class InitCommand extends CliCommand {
   private void setUp(Installation installation) throws IOException {
     var given = new HostOptions(nodeName, address, httpPort, witness, openPages);
     Optional<HostOptions> before = presentOptions(installation);
+    Optional<ClusterStore> storeBefore =
+        before.flatMap(any -> presentCluster(installation.dir())).flatMap(JoinToken::store);
     host = before.filter(any -> keep).map(given::over).orElse(given);
     keepsAll = keep && before.equals(Optional.of(host));
     String name = host.nodeName().or(HostName::find).orElse("");
@@ -298,6 +312,10 @@ public final class InitCommand extends CliCommand {
           }
         });
     reportLostOptions(installation.dir(), given, before);
+    storeBefore
+        .flatMap(it -> cluster.store().map(it::optionsLostIn))
+        .orElse(List.of())
+        .forEach(this::warnOfLoss);
   }
 
   private void attempt(
@@ -342,7 +360,7 @@ public final class InitCommand extends CliCommand {
     if (entering) {
       change.enter(joins());
     } else {
-      change.update(joins(), keepsAll && (cluster.store().isEmpty() || isKeepAlone()));
+      change.update(joins(), keepsAll && (cluster.store().isEmpty() || !store.isAnyGiven()));
     }
     if (change.optionsUnconfirmed()) {
       err()
@@ -472,7 +490,8 @@ public final class InitCommand extends CliCommand {
    * A repetition keeps label, voters, secrets and the options of a store. It works even if the
    * configuration is broken.
    */
-  private JoinToken ownToken(Installation installation) throws IOException {
+  private JoinToken ownToken(Installation installation, Optional<JoinToken> kept)
+      throws IOException {
     var files = new SetupFiles(installation);
     Path own = installation.dir();
     Supplier<JoinToken.Secrets> secrets =
@@ -480,7 +499,7 @@ public final class InitCommand extends CliCommand {
     UnaryOperator<JoinToken> adopting =
         fresh -> files.isSetUp() ? fresh : fresh.withSecrets(NodeSetup.preparedSecrets(own));
     if (store.hasUrl()) {
-      ClusterStore given = store.create();
+      ClusterStore given = store.create(kept.flatMap(JoinToken::store));
       return files.wasSetUpWith(given)
           ? JoinToken.create(
               files.label(),
@@ -530,12 +549,19 @@ public final class InitCommand extends CliCommand {
     return join || isKeepAlone();
   }
 
-  private JoinToken givenToken() {
+  private JoinToken givenToken(Optional<JoinToken> kept) {
     JoinToken given = JoinToken.ask(err());
     require(
         given.store().isPresent() || !store.isAnyGiven(),
         "The token's cluster has no store: leave out the options for one.");
-    return given.store().map(store::override).map(given::withStore).orElse(given);
+    Optional<ClusterStore> own =
+        kept.filter(it -> it.label().equals(given.label())).flatMap(JoinToken::store);
+    return given
+        .store()
+        .map(ofToken -> own.orElse(ofToken))
+        .map(store::override)
+        .map(given::withStore)
+        .orElse(given);
   }
 
   private void renewCertificate(Installation installation) throws IOException {

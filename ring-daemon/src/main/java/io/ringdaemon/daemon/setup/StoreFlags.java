@@ -33,10 +33,16 @@ final class StoreFlags {
     return url.isPresent() || prefix.isPresent() || access.isAnyGiven();
   }
 
-  /** The store of a new cluster. Reads the files, and may ask for a secret. */
-  ClusterStore create() {
+  /**
+   * The store that these options name. If that has an address of {@code kept}, what they leave out
+   * stays as it is there. Reads the files, and may ask for a secret.
+   */
+  ClusterStore create(Optional<ClusterStore> kept) {
     StoreSpec address = StoreAccessFlags.address(url.orElseThrow());
-    String given = prefix.orElse(ClusterStore.DEFAULT_PREFIX);
+    Optional<ClusterStore> same =
+        kept.filter(it -> it.isAt(ClusterStore.at(address, it.prefix()).place()));
+    String given =
+        prefix.or(() -> same.map(ClusterStore::prefix)).orElse(ClusterStore.DEFAULT_PREFIX);
     String whole = given.endsWith("/") ? given : given + "/";
     require(
         whole.length() <= 200 && whole.matches("/?([\\w-][\\w.-]*/)+"),
@@ -47,7 +53,8 @@ final class StoreFlags {
     require(
         !whole.startsWith("ring-daemon/leader/"),
         "Invalid --store-prefix: the leaders' locks are below ring-daemon/leader/.");
-    return access.apply(ClusterStore.at(address, whole), address);
+    ClusterStore base = ClusterStore.at(address, whole);
+    return access.apply(same.map(it -> base.with(address, it.access())).orElse(base), address);
   }
 
   /** The store of a join token, with what this host has of its own, such as a certificate. */
