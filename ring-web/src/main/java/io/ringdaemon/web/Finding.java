@@ -15,6 +15,7 @@ import java.util.Set;
  * @param command a command that helps; may be empty
  * @param hosts the nodes that it is about. If all of them are down, pages show it as a consequence
  *     of that. An empty name stands for a cause on no known node
+ * @param names the things that it lists, such as jobs, if each of them is a problem of its own
  */
 public record Finding(
     ProblemCode code,
@@ -27,6 +28,7 @@ public record Finding(
     List<String> forget,
     String command,
     Set<String> hosts,
+    List<String> names,
     Details details) {
   private static final int MAX_NAMES = 10;
 
@@ -84,7 +86,19 @@ public record Finding(
       String action,
       List<String> forget,
       String command) {
-    this(code, level, "", tag, what, effect, action, forget, command, Set.of(), Details.NONE);
+    this(
+        code,
+        level,
+        "",
+        tag,
+        what,
+        effect,
+        action,
+        forget,
+        command,
+        Set.of(),
+        List.of(),
+        Details.NONE);
   }
 
   /** Something that may be as intended. It changes neither health nor alerts. */
@@ -120,7 +134,7 @@ public record Finding(
 
   public Finding withSubject(String name) {
     return new Finding(
-        code, level, name, tag, what, effect, action, forget, command, hosts, details);
+        code, level, name, tag, what, effect, action, forget, command, hosts, names, details);
   }
 
   public Finding about(Collection<String> nodes) {
@@ -135,12 +149,18 @@ public record Finding(
         forget,
         command,
         Set.copyOf(nodes),
+        names,
         details);
+  }
+
+  public Finding listing(List<String> listed) {
+    return new Finding(
+        code, level, subject, tag, what, effect, action, forget, command, hosts, listed, details);
   }
 
   public Finding with(Details more) {
     return new Finding(
-        code, level, subject, tag, what, effect, action, forget, command, hosts, more);
+        code, level, subject, tag, what, effect, action, forget, command, hosts, names, more);
   }
 
   /** What to do, for a reader who can't follow a link. */

@@ -79,7 +79,7 @@ record ProblemEvent(ObjectNode body, Map<String, String> environment) {
     ProblemReport first = problems.get(0);
     String label = message.ended() ? "Resolved" : first.finding().level().word();
     if (problems.size() > 1) {
-      List<String> all = problems.stream().map(ProblemReport::what).toList();
+      List<String> all = problems.stream().map(ProblemReport::what).distinct().toList();
       return "%s, %d problems: %s".formatted(label, all.size(), String.join(" ", all));
     }
     Finding finding = first.finding();

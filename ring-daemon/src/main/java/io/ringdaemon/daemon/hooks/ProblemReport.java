@@ -27,6 +27,9 @@ record ProblemReport(String subject, String what, Finding finding, boolean isOur
   /** How many daemons report the problems of a ring while no leader does. */
   private static final int DEPUTIES = 3;
 
+  /** Of one finding. Thousands of failing jobs must leave room for other problems. */
+  private static final int MAX_NAMES = ProblemTracker.MAX_PROBLEMS / 10;
+
   /** Says which reports are about the same problem, although its text changes. */
   record Key(ProblemCode code, String subject) {}
 
@@ -55,12 +58,28 @@ record ProblemReport(String subject, String what, Finding finding, boolean isOur
   }
 
   private ProblemReport moreImportant(ProblemReport later) {
-    return later.isOurs && !isOurs && finding.code() != ProblemCode.HOST_DOWN ? later : this;
+    boolean counts = later.isOurs && finding.code() != ProblemCode.HOST_DOWN;
+    return counts && (!isOurs || later.isWorseThan(this)) ? later : this;
   }
 
-  /** Each host that is down is a problem of its own, so that its return is reported. */
+  /** A host that is down gets no worse: its level only follows the other hosts. */
+  boolean isWorseThan(ProblemReport other) {
+    return finding.code() != ProblemCode.HOST_DOWN
+        && finding.level().compareTo(other.finding.level()) > 0;
+  }
+
+  /**
+   * Each host that is down and each listed name is a problem of its own. Otherwise the first would
+   * hide all later ones.
+   */
   private static List<ProblemReport> split(Problem problem, boolean isOurs) {
     Finding finding = problem.finding();
+    if (!finding.names().isEmpty()) {
+      return finding.names().stream()
+          .limit(MAX_NAMES)
+          .map(name -> new ProblemReport(name, finding.what(), finding, isOurs))
+          .toList();
+    }
     if (finding.code() != ProblemCode.HOST_DOWN || finding.hosts().isEmpty()) {
       return List.of(new ProblemReport(problem.subject(), finding.what(), finding, isOurs));
     }

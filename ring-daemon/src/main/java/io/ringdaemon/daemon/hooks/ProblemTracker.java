@@ -10,9 +10,9 @@ import java.util.Optional;
 
 /**
  * Decides which messages one hook of {@code on_problem} gets, and when. A problem is announced once
- * it has lasted, and its end is announced only to a hook that has heard of it. Nothing is queued:
- * each message is made from the problems as they are then, so a hook that was unreachable gets no
- * backlog.
+ * it has lasted, and again if it becomes critical. Its end is announced only to a hook that has
+ * heard of it. Nothing is queued: each message is made from the problems as they are then, so a
+ * hook that was unreachable gets no backlog.
  *
  * <p>Time passes only in {@link #update}, so a daemon that wakes from a pause doesn't take the
  * problems of that moment for lasting ones.
@@ -52,6 +52,7 @@ final class ProblemTracker {
 
   private static final class Tracked {
     ProblemReport latest;
+    ProblemReport sent; // in the last message; only counts while isAnnounced
     long began; // the round in which this occurrence was first seen
     Duration lasted = Duration.ZERO; // while it was this daemon's to report
     Duration gone = Duration.ZERO; // zero while it is there
@@ -60,6 +61,7 @@ final class ProblemTracker {
 
     Tracked(ProblemReport first) {
       this.latest = first;
+      this.sent = first;
     }
 
     boolean hasEnded() {
@@ -70,7 +72,10 @@ final class ProblemTracker {
     boolean isDue(boolean ended) {
       return ended
           ? isAnnounced && hasEnded()
-          : !isAnnounced && gone.isZero() && latest.isOurs() && lasted.compareTo(LASTING) >= 0;
+          : (!isAnnounced || latest.isWorseThan(sent))
+              && gone.isZero()
+              && latest.isOurs()
+              && lasted.compareTo(LASTING) >= 0;
     }
 
     boolean canBeForgotten() {
@@ -114,6 +119,9 @@ final class ProblemTracker {
     } else if (report.isOurs()) {
       tracked.lasted = tracked.lasted.plus(elapsed);
     }
+    if (tracked.isAnnounced && report.isWorseThan(tracked.latest)) {
+      tracked.began = round; // receivers drop a message whose id they know
+    }
     tracked.latest = report;
     tracked.gone = Duration.ZERO;
   }
@@ -146,8 +154,9 @@ final class ProblemTracker {
     for (ProblemReport report : message.problems) {
       // It may have been forgotten while a slow hook ran, but its end is owed now.
       Tracked tracked = problems.computeIfAbsent(report.key(), any -> new Tracked(report));
+      tracked.announcements += message.ended || tracked.isAnnounced ? 0 : 1;
       tracked.isAnnounced = !message.ended;
-      tracked.announcements += message.ended ? 0 : 1;
+      tracked.sent = report;
     }
   }
 }

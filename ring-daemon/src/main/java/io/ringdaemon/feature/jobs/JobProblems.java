@@ -129,7 +129,8 @@ final class JobProblems {
                   "Their last run may not have finished its work.",
                   LOOK);
         };
-    return Optional.of(problem.about(all.stream().map(JobProblems::lostOn).toList()));
+    return Optional.of(
+        problem.listing(names).about(all.stream().map(JobProblems::lostOn).toList()));
   }
 
   /** Empty unless the job's last run was lost. */

@@ -72,6 +72,17 @@ class ProblemReportTest {
   }
 
   @Test
+  void eachFailingJobIsAProblemOfItsOwn() {
+    service.ringProblems =
+        List.of(
+            new Finding(ProblemCode.JOB_FAILING, Level.WARNING, "", "Two fail.", "", "")
+                .listing(List.of("backup", "report")));
+    service.with(ring("ring-1:ACTIVE:1"), "ring-1");
+
+    assertThat(reported()).containsExactly("job_failing backup", "job_failing report");
+  }
+
+  @Test
   void aFollowerReportsOnlyItsOwnProblems() {
     service.alerts.add("the disk is full");
     service.with(ring("ring-1:ACTIVE:1 x:ACTIVE:2::dead z:ACTIVE:4"), "z");

@@ -52,6 +52,17 @@ class ProblemTrackerTest {
   }
 
   @Test
+  void aWarningThatBecomesCriticalIsAnnouncedOnceMore() {
+    for (Level level : List.of(Level.WARNING, Level.ALARM, Level.WARNING, Level.ALARM)) {
+      Finding finding = new Finding(ProblemCode.DISK_FAILING, level, "", "Full.", "", "");
+      during(60, List.of(new ProblemReport("a", "Full.", finding, true)));
+    }
+    during(60);
+
+    assertThat(sent).containsExactly("30 start a", "60 start a", "248 end a");
+  }
+
+  @Test
   void shortProblemsGiveNone() {
     for (int i = 0; i < 10; i++) {
       during(28, "a");
