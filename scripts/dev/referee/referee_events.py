@@ -182,8 +182,14 @@ class Events:
         cluster.split()
         began = time.monotonic()
         with cluster.with_one_leader(), stalling(victims):
+            cluster.wait_out(lambda: "" if any(it.leads() for it in self._others(leader)) else "no other daemon leads")
+            if not cluster.setup.can_split and any(it.leads() for it in victims[1:]):
+                raise BrokenPromise("a follower that stalls as much has taken over")
             cluster.wait_out(lambda: "" if any(it.leads() for it in steady) else "no steady daemon leads")
-            say(f"  a steady daemon leads after {time.monotonic() - began:.0f} s")
+            took = time.monotonic() - began
+            say(f"  a steady daemon leads after {took:.0f} s")
+            if took > 20 * cluster.setup.patience:
+                raise BrokenPromise(f"the stalling leader was replaced only after {took:.0f} s")
             warning = re.compile(rf"keep stalling: [^.]*\b{leader.name}\b")
             cluster.wait_out(lambda: "" if warning.search(str(self._cluster.warnings_of(steady[0]))) else f"no warning names {leader.name}")
             cluster.await_work(elsewhere={"lead": leader})
