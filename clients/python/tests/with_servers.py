@@ -27,7 +27,7 @@ from typing import NamedTuple
 from .test_ringdaemon import PROJECT, until
 
 MAX_REST = 15 + 2 + 15  # seconds: the lease, the stop time and a margin
-GUIDE = (PROJECT.parents[1] / "docs/python-web.md").read_text(encoding="utf-8")
+GUIDE = (PROJECT.parents[1] / "docs/python-leader.md").read_text(encoding="utf-8")
 RECIPES = dict(re.findall(r"(?s)```python\n# (\w+\.py)\n(.*?)```", GUIDE))
 
 IMPORTS = "import ringdaemon\nfrom billing import *\n"

@@ -1,4 +1,4 @@
-"""Moves a running Patroni with two PostgreSQL servers from Consul to three voters, with the commands of docs/locks.md.
+"""Moves a running Patroni with two PostgreSQL servers from Consul to three voters, with the commands of docs/patroni.md.
 
 The primary must take writes all the time, and the replica none. Then another client fills the table, and Patroni must still work.
 """
@@ -100,7 +100,7 @@ def install_commands() -> None:
 
 
 def steps_of_the_guide() -> list[str]:
-    section = (ROOT / "docs/locks.md").read_text().split("### Move a running Patroni")[1].split("\n#")[0]
+    section = (ROOT / "docs/patroni.md").read_text().split("## Move a running Patroni")[1].split("\n#")[0]
     return re.findall(r"```sh\n(.*?)```", section, re.DOTALL)
 
 

@@ -14,7 +14,7 @@ from pathlib import Path
 from network import PROGRAM, ROOT, Host, begin, check, end, leader, now
 from waiting import until
 
-PAGE = (ROOT / "docs/routing.md").read_text()
+PAGE = "".join((ROOT / "docs" / page).read_text() for page in ("routing.md", "dns.md", "ring-file.md"))
 PROXIES = {"nginx": 8000, "haproxy": 8001}
 
 

@@ -553,7 +553,7 @@ class Cluster:
         return "nobody works on " + ", ".join(resting) if resting else ""
 
     def _is_blamed(self, item: str) -> bool:
-        """An item that has been at several crashes is paused, for up to an hour (docs/pools.md)."""
+        """An item that has been at several crashes is paused, for up to an hour (docs/pools-reference.md)."""
         return item in self.items and "crash" in (self._running_host().get(f"/pools/cameras/items/{item}").get("reason") or "")
 
     def _running_host(self) -> RefereeHost:

@@ -40,7 +40,7 @@ TABLES = ("jobs", "job-table", "pools", "elections", "large-pools", "pool-pieces
 
 
 def lock_clients(has_stale_reads: bool) -> dict[str, list[str]]:
-    consistency = "consistent" if has_stale_reads else "default"  # as in docs/locks.md, "Patroni"
+    consistency = "consistent" if has_stale_reads else "default"  # as in docs/patroni.md
     return {
         "consul": ["sh", "-c", CONSUL_LOCK, TASK],
         "patroni": ["sh", "-c", 'exec "$REFEREE_PATRONI/bin/python" -B "$@"', "sh", str(SOURCES / "primary.py"), TASK, consistency],

@@ -25,7 +25,7 @@ from waiting import until
 INTERVAL = 5
 FAILOVER_TIMEOUT = 30
 BATCH_DEADLINE = 5
-FAILOVER_GAP = FAILOVER_TIMEOUT + 2 * INTERVAL + BATCH_DEADLINE  # docs/prometheus-ha.md
+FAILOVER_GAP = FAILOVER_TIMEOUT + 2 * INTERVAL + BATCH_DEADLINE  # docs/prometheus-ha-reference.md
 USUAL_GAP = 2.5 * INTERVAL  # a busy machine may miss one scrape
 PAIRS = ("prod", "staging")
 EXPORTER_PORT = 9100

@@ -2,7 +2,7 @@
 "config". Whoever reads a smaller number than was confirmed exits, which fails the run.
 
 Patroni doesn't measure its own lease: after a freeze, it stays the primary while it repeats its requests. So this has a watchdog, as
-docs/locks.md advises."""
+docs/patroni.md advises."""
 
 import json
 import os

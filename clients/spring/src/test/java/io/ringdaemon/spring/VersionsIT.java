@@ -149,6 +149,7 @@ final class VersionsIT {
     String name = (web ? "shop-" : "outbox-") + boot.replace('.', '-');
     if (!classPaths.containsKey(name)) {
       List<String> sources = new ArrayList<>(web ? Guide.blocks("java") : List.of());
+      sources.addAll(web ? Guide.blocks("spring-boot-reference.md", "java") : List.of());
       sources.addAll(web ? Guide.blocks("schedules.md", "java") : List.of());
       sources.add(OUTBOX);
       String libraries = libraries(boot, web);

@@ -53,7 +53,7 @@ public record ShortLeases(Duration needed, String cause) {
             "These %s have a lease that is too short for %s: %s."
                 .formatted(kind, cause, Wording.names(names)),
             "If the leading daemon fails, their work can stop on healthy hosts, too.",
-            "Restart their processes with a lease of at least %s. See docs/leader.md, \"Take over in about six seconds\"."
+            "Restart their processes with a lease of at least %s. See docs/fast-takeover.md, \"The shortest safe lease\"."
                 .formatted(GoDuration.print(needed))));
   }
 }

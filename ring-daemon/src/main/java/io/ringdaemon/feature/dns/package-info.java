@@ -1,4 +1,4 @@
-/** Names for the leader and the members of each ring (docs/routing.md, "DNS"). */
+/** Names for the leader and the members of each ring (docs/dns.md). */
 @NullMarked
 package io.ringdaemon.feature.dns;
 

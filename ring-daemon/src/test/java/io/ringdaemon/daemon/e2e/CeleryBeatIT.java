@@ -43,7 +43,7 @@ class CeleryBeatIT {
   @Test
   void aDailyTaskIsSentOnce() throws Exception {
     String line =
-        Docs.commands(Programs.ROOT.resolve("docs/python-web.md")).stream()
+        Docs.commands(Programs.ROOT.resolve("docs/python-leader.md")).stream()
             .map(Docs.Command::text)
             .filter(it -> it.contains(" beat"))
             .findFirst()

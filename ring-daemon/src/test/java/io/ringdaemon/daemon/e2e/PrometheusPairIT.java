@@ -87,8 +87,7 @@ class PrometheusPairIT {
 
   /** What the Prometheus Operator makes of the documented resource, for the pod {@code name}. */
   private static String byOperator(String name) throws IOException {
-    JsonNode spec =
-        new YAMLMapper().readTree(Docs.blocks("prometheus-ha.md", "yml").get(1)).path("spec");
+    JsonNode spec = new YAMLMapper().readTree(Docs.block("promscale.md", "yml")).path("spec");
     return """
         global:
           external_labels: {%s: %s, %s: %s}
@@ -132,7 +131,8 @@ class PrometheusPairIT {
   void theOtherReplicaTakesOverAndOtherPairsDoNotNotice() throws Exception {
     assumeTrue(prometheus().isPresent(), "no prometheus here: apt-get install prometheus");
     prometheus("receiver", receiver, "global: {}\n");
-    List<String> documented = Docs.blocks("prometheus-ha.md", "yaml");
+    List<String> documented =
+        List.of(Docs.block("prometheus-ha.md", "yaml"), Docs.block("promscale.md", "yaml"));
     int[] gossip = {DaemonProcess.freePort(), DaemonProcess.freePort()};
     int[] proxies = {DaemonProcess.freePort(), DaemonProcess.freePort()};
     try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of docs/rings.md, "Share a rate limit". */
+/** The example of docs/rate-limit.md. */
 @Tag("slow")
 class RateLimitIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -20,7 +20,7 @@ class RateLimitIT {
 
   @Test
   void onlyHealthyActiveProcessesShareTheLimit() throws Exception {
-    String example = Docs.block("rings.md", "python");
+    String example = Docs.block("rate-limit.md", "python");
     Files.writeString(folder.resolve("ready.py"), example);
     Files.writeString(folder.resolve("joining.py"), example.replace("me.ready()", "pass"));
     String python =

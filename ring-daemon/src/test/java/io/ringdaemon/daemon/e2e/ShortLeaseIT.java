@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The recipe of docs/leader.md for a lease of 5 s, on three hosts that {@code init} has set up. */
+/**
+ * The recipe of docs/fast-takeover.md for a lease of 5 s, on three hosts that {@code init} has set
+ * up.
+ */
 @Tag("slow")
 class ShortLeaseIT {
   private static final Duration SOON = Duration.ofMinutes(2);
@@ -202,7 +205,7 @@ class ShortLeaseIT {
           cluster.others(node).stream()
               .map(it -> "\"https://127.0.0.1:" + it.httpPort + "\"")
               .collect(Collectors.joining(", ", "[", "]"));
-      String section = Docs.block("leader.md", "yaml").replaceFirst("\\[.*]", others);
+      String section = Docs.block("fast-takeover.md", "yaml").replaceFirst("\\[.*]", others);
       edit(node, "pools:\n  workers_may_create: true\n", section);
       restart(node);
       Files.write(
@@ -212,7 +215,7 @@ class ShortLeaseIT {
           StandardOpenOption.APPEND);
     }
     String line =
-        Docs.blocks("leader.md", "python").stream()
+        Docs.blocks("fast-takeover.md", "python").stream()
             .filter(block -> block.contains("lease=5"))
             .findFirst()
             .orElseThrow();
