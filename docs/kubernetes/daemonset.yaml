@@ -1,4 +1,4 @@
-# One ring-daemon on each node, for the applications on that node. README.md in this directory says how to use this file.
+# One ring-daemon on each node, for the applications on that node. ../kubernetes-manifests.md says how to use this file.
 # It has no volumes and no voters, so an update can lose all pools, elections and jobs. For those, install the chart.
 apiVersion: v1
 kind: ConfigMap

@@ -1,4 +1,4 @@
-# An application whose pods register with the daemon of their node. It needs daemonset.yaml in the same namespace. README.md in this directory says how to use this file.
+# An application whose pods register with the daemon of their node. It needs daemonset.yaml in the same namespace. ../kubernetes-manifests.md says how to use this file.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# An application with a daemon in each pod, which it asks at http://127.0.0.1:7980. README.md in this directory says how to use this file.
+# An application with a daemon in each pod, which it asks at http://127.0.0.1:7980. ../kubernetes-manifests.md says how to use this file.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,4 +1,4 @@
-# Three ring-daemons in a cluster of their own. README.md in this directory says how to use this file.
+# Three ring-daemons in a cluster of their own. ../kubernetes-manifests.md says how to use this file.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -365,9 +365,10 @@ def check_restricted() -> None:
 
 
 def check_manifests() -> None:
-    """A restricted namespace accepts the plain manifests, with the secret of README.md."""
+    """A restricted namespace accepts the plain manifests, with the secret of docs/kubernetes-manifests.md."""
     clear()
-    steps = re.search(r" +ring-daemon keygen > gossip.keys.*?kubectl create secret [^\n]*", (MANIFESTS / "README.md").read_text(), re.DOTALL)
+    page = (MANIFESTS.parent / "kubernetes-manifests.md").read_text()
+    steps = re.search(r" +ring-daemon keygen > gossip.keys.*?kubectl create secret [^\n]*", page, re.DOTALL)
     assert steps
     run("sh", "-ec", f"cd {STATE}; PATH={MANIFESTS.parents[1]}/scripts:$PATH\n{steps[0]} --namespace=rings")
     kubectl("apply", "--validate=strict", "-f", str(MANIFESTS))  # no node has their images

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReleasedApiTest {
   @TempDir Path folder;
 
-  /** The exceptions are wiring of the daemon. docs/upgrades.md, "Special cases" names them. */
+  /** The exceptions are wiring of the daemon. See docs/upgrades-reference.md. */
   @Test
   void nothingThatWasReleasedIsMissing() throws Exception {
     assertThat(ReleasedClasses.incompatibleChanges(folder))

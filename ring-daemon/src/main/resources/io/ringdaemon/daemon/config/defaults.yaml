@@ -65,7 +65,7 @@ server:
   # Format of the log: text or json. --log.format overrides it.
   log_format: text
 
-# Gossip between the daemons. It runs if a ring is stored in it, or with join_through_store.
+# How the daemons talk to each other by gossip. A daemon whose rings are all in etcd or Consul gossips only with join_through_store.
 memberlist:
   # Gossip protocol: scalecube, or memberlist, the protocol of hashicorp/memberlist. All nodes of a cluster must agree.
   engine: scalecube
@@ -160,7 +160,7 @@ memberlist:
   # be reloaded while encryption with keys stays on.
   encryption_keys_file: ""
 
-  # Less gossip between zones: nodes gossip within their zone, and only a few of them with other zones.
+  # These options reduce the traffic between zones. Nodes then gossip within their own zone, and only a few also with other zones.
   zone_aware_routing:
     # Whether nodes prefer their own zone.
     enabled: false
@@ -172,9 +172,9 @@ memberlist:
     role: member
 
 rings:
-  # A ring, under its name (letters, digits, '.', '_' and '-'). The ring default exists only if it is configured, or if there is no other.
+  # The options of one ring. Its name can have letters, digits, '.', '_' and '-'. If you configure no ring, the daemon has one named "default".
   default:
-    # Where the ring is stored. Two rings can't have the same place. See docs/stores.md.
+    # Where the ring is stored. Two rings can't use the same key in the same store. See docs/stores.md.
     kvstore:
       # memberlist (gossip), etcd, consul, inmemory (this process only, for tests) or multi (two of them, to move a ring).
       store: memberlist
@@ -276,7 +276,7 @@ rings:
         # Accept any certificate. Only for tests.
         tls_insecure_skip_verify: false
 
-      # Two stores at once, to move a ring from one to the other without downtime. See docs/stores.md.
+      # Keeps the ring in two stores at once, so that you can move it while lookups go on. See docs/stores.md.
       multi:
         # Store that is read and written: memberlist, etcd, consul or inmemory. Can be reloaded.
         primary: ""
@@ -342,7 +342,7 @@ rings:
     # The instance's zone, for example a rack or an availability zone, at most 255 characters.
     instance_zone: ""
 
-    # Remove instances that have been unhealthy for long. See docs/rings.md.
+    # The leader removes instances from the ring that have been unhealthy for a long time. See docs/rings.md.
     auto_forget:
       # Whether unhealthy instances are removed.
       enabled: true
@@ -360,7 +360,7 @@ rings:
     # File for the instance's tokens. Empty: a file in data_dir.
     tokens_file_path: ""
 
-    # One instance of the ring leads. See docs/elections.md.
+    # How the daemons of this ring elect their leader. See docs/elections.md.
     leader_election:
       # Whether the ring has a leader.
       enabled: true
@@ -422,7 +422,7 @@ rings:
 #   delete_inactive_partition_after: 13h  # When an inactive partition without owners is deleted, 0s to 8760h. 0s means never.
 partition_rings: {}
 
-# Prometheus pairs: a proxy for remote write that forwards the samples of one replica. See docs/prometheus-ha.md.
+# A remote write proxy for two Prometheus servers with the same targets. It forwards the samples of only one. See docs/prometheus-ha.md.
 ha:
   # Whether the proxy runs.
   enabled: false
@@ -477,7 +477,7 @@ ha:
 # on_leader_start. Give all nodes the same. See docs/problems.md. Can be reloaded.
 on_problem: []
 
-# Hooks that report the state of jobs. The leader runs them, so give all nodes the same. See docs/jobs.md.
+# Hooks that report the state of jobs. Whichever daemon leads runs them, so configure them on all nodes. See docs/jobs.md.
 jobs:
   # Hooks to run in order when a job begins to fail, at most 16, with the options of on_leader_start.
   on_failure: []
@@ -488,7 +488,7 @@ jobs:
   # Hooks to run when such a job is healthy again.
   on_recovery: []
 
-# Lists whose items each have one worker. See docs/pools.md.
+# Options for pools, which give each item of a list to one worker. See docs/pools.md.
 pools:
   # Whether a program with a worker's token may create a pool that doesn't exist. Only operators can change a list.
   workers_may_create: false
@@ -518,7 +518,7 @@ locks:
   # If the ring is in etcd or Consul: whether this daemon asks the store before it answers a read without ?stale.
   strong: false
 
-# Names for the leader and the members of each ring, below ring.internal. See docs/routing.md.
+# A DNS server that names the leader and the members of each ring, in the domain ring.internal. See docs/routing.md.
 dns:
   # Address to listen on. Any address but loopback requires allow_insecure.
   listen_address: 127.0.0.1
@@ -540,7 +540,7 @@ targets: {}
 # only observes them. If no ring is configured, it then has none of its own.
 discover_rings: false
 
-# Where discover_rings searches. See docs/grafana.md.
+# Where a daemon with discover_rings looks for rings that aren't in its configuration. See docs/grafana.md.
 discovery:
   # The options of a ring's kvstore, without prefix; store can be memberlist, etcd or consul.
   kvstore: {}
@@ -548,10 +548,10 @@ discovery:
   # In etcd and Consul, the keys that begin with one of these are searched.
   prefixes: [collectors/, rulers/, alertmanagers/]
 
-# What discovered rings don't store, by their names on the pages.
+# Settings that the daemon can't read from a discovered ring. List each ring under the name that the pages show.
 #
-#   replication_factor: 1           # As its instances have it.
-#   zone_awareness_enabled: false   # As its instances have it.
+#   replication_factor: 1           # The value that the ring's own program uses.
+#   zone_awareness_enabled: false   # The value that the ring's own program uses.
 #   ring: ""                        # For a partition ring: the ring of its owners. Empty: found by its name, or by its owners.
 discovered_rings: {}
 

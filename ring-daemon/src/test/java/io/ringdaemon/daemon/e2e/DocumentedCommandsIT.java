@@ -57,9 +57,6 @@ class DocumentedCommandsIT {
         "changes this machine: InitIT, ring-daemon/src/package-tests/test-init");
     except("ring-daemon voters --", "needs voters: ring-daemon/src/package-tests/test-runbooks");
     except(
-        "ring-daemon rotate ",
-        "needs the files of init: ring-daemon/src/package-tests/test-secrets");
-    except(
         "ring-daemon snapshot restore ",
         "would change the leader under other commands: SnapshotIT");
     except(" gpg --encrypt ", "needs a key; KeptDataIT has the pipes");

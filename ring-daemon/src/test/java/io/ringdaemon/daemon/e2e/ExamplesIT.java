@@ -190,7 +190,7 @@ class ExamplesIT {
 
   @Test
   void haProxyFindsTheLeader() throws Exception {
-    Process proxy = haproxy("elections.md");
+    Process proxy = haproxy("route-to-leader.md");
     // HAProxy takes turns, so three requests reach every server that passes its check.
     String thrice = "curl -s" + " 127.0.0.1:8000".repeat(3);
     await(() -> assertThat(run(1, thrice)).isEqualTo("0 " + leader().repeat(3)));

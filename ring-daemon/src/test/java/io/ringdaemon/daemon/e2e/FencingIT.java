@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The fencing example of docs/elections.md on a real database. */
+/** The fencing example of docs/fencing.md on a real database. */
 @Tag("slow")
 class FencingIT {
   @TempDir Path folder;
@@ -25,7 +25,7 @@ class FencingIT {
     assumeTrue(
         ProcessGroup.find("sqlite3", System.getenv("PATH")).isPresent(),
         "no sqlite3 here: apt-get install sqlite3");
-    Path script = Files.writeString(folder.resolve("fence.sql"), Docs.block("elections.md", "sql"));
+    Path script = Files.writeString(folder.resolve("fence.sql"), Docs.block("fencing.md", "sql"));
     BoundedRun.Ended outcome =
         BoundedRun.run(
             List.of("sqlite3", "-bail", folder.resolve("db").toString(), ".read " + script),
@@ -40,7 +40,7 @@ class FencingIT {
     assumeTrue(
         ProcessGroup.find("pg_virtualenv", System.getenv("PATH")).isPresent(),
         "no PostgreSQL here: apt-get install postgresql");
-    String sql = Docs.block("elections.md", "sql").replaceAll("\\b[78]\\b", "179872508699$0");
+    String sql = Docs.block("fencing.md", "sql").replaceAll("\\b[78]\\b", "179872508699$0");
     Path script = Files.writeString(folder.resolve("fence.sql"), sql);
 
     BoundedRun.Ended outcome =

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * docs/elections.md, "A floating address", in network namespaces. {@code scripts/bench network}
- * measures how long the address is away.
+ * Follows docs/floating-address.md in network namespaces. {@code scripts/bench network} measures
+ * how long the address is away.
  */
 @Tag("slow")
 class FloatingAddressIT {

@@ -7,6 +7,7 @@ import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,7 +25,7 @@ record ProxyRecipes(Programs programs, Path folder, DaemonProcess node, int dns)
 
   /** The command for a HAProxy with the options {@link #HAPROXY_MASTER}. */
   static String haproxyReload() throws IOException {
-    return Docs.block("routing.md", "shell");
+    return Docs.block("ring-file.md", "shell");
   }
 
   EchoRequests nginxByOwner(String ring) throws IOException {
@@ -46,7 +47,7 @@ record ProxyRecipes(Programs programs, Path folder, DaemonProcess node, int dns)
 
   EchoRequests haproxyByDns(String ring) throws IOException {
     String settings =
-        Files.readAllLines(Programs.ROOT.resolve("docs/routing.md")).stream()
+        Files.readAllLines(Programs.ROOT.resolve("docs/dns.md")).stream()
             .filter(line -> line.startsWith("| HAProxy |"))
             .map(row -> row.replace("In the backend", "`backend default`"))
             .flatMap(row -> Pattern.compile("`(.*?)`").matcher(row).results())
@@ -83,7 +84,7 @@ record ProxyRecipes(Programs programs, Path folder, DaemonProcess node, int dns)
   EchoRequests haproxyToLeader(List<DaemonProcess> nodes, List<Integer> servers, boolean shortForm)
       throws IOException {
     String config =
-        Docs.block("elections.md", "haproxy")
+        Docs.block("route-to-leader.md", "haproxy")
             .replace("127.0.0.1:8000", ":8001")
             .replace("127.0.0.1:1 ", "127.0.0.1:" + FreePorts.one() + " ");
     for (int i = 0; i < 3; i++) {
@@ -105,7 +106,8 @@ record ProxyRecipes(Programs programs, Path folder, DaemonProcess node, int dns)
   }
 
   private static String recipe(String language, int place) throws IOException {
-    List<String> all = Docs.blocks("routing.md", language);
+    List<String> all = new ArrayList<>(Docs.blocks("routing.md", language));
+    all.addAll(Docs.blocks("ring-file.md", language));
     assertThat(all).as("each recipe needs a method here").hasSize(2);
     return all.get(place);
   }

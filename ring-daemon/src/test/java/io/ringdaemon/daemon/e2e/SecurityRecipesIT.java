@@ -101,7 +101,6 @@ class SecurityRecipesIT {
         Docs.commands(PAGE).stream()
             .map(command -> adapted(command.text()))
             .filter(line -> !line.startsWith("who=") && !line.contains("systemctl"))
-            .filter(line -> !line.startsWith("ring-daemon rotate")) // test-secrets runs it
             .toArray(String[]::new));
     Path config =
         Files.writeString(folder.resolve("tls.yaml"), yaml("http.pem") + yaml("node.pem"));

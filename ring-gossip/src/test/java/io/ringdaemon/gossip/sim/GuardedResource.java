@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A resource that is fenced as docs/elections.md advises: it refuses smaller epochs, and of equal
+ * A resource that is fenced as docs/fencing.md advises: it refuses smaller epochs, and of equal
  * ones another id. All who say that they lead write to it, in random order.
  */
 final class GuardedResource {
