@@ -330,6 +330,11 @@
         <artifactId>jte-runtime</artifactId>
         <version>${jte.version}</version>
       </dependency>
+      <dependency> <!-- The manual's search. Assets.java has this version in a path. -->
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>lunr</artifactId>
+        <version>2.3.9</version>
+      </dependency>
       <dependency>
         <groupId>org.commonmark</groupId>
         <artifactId>commonmark-ext-gfm-tables</artifactId>

@@ -6,28 +6,35 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** Style sheet, script and icon, from the class path; their addresses change with their content. */
+/**
+ * Style sheet, scripts and icon, each read at its first use. Their addresses change with their
+ * content.
+ */
 public final class Assets {
   /** A file and its media type. */
   public record Asset(String type, String text) {}
 
-  private static final Map<String, String> TYPES =
+  private record Source(String type, String resource) {}
+
+  private static final String SCRIPT = "text/javascript; charset=utf-8";
+  private static final Map<String, Source> SOURCES =
       Map.of(
-          "style.css", "text/css; charset=utf-8",
-          "live.js", "text/javascript; charset=utf-8",
-          "icon.svg", "image/svg+xml");
-  static final Assets INSTANCE = new Assets(); // after what it reads
+          "style.css", new Source("text/css; charset=utf-8", "assets/style.css"),
+          "live.js", new Source(SCRIPT, "assets/live.js"),
+          "search.js", new Source(SCRIPT, "assets/search.js"),
+          "lunr.js", new Source(SCRIPT, "/META-INF/resources/webjars/lunr/2.3.9/lunr.min.js"),
+          "icon.svg", new Source("image/svg+xml", "assets/icon.svg"));
+  static final Assets INSTANCE = new Assets();
 
-  private final Map<String, Asset> files = new TreeMap<>();
+  private final Map<Source, Asset> files = new ConcurrentHashMap<>();
 
-  private Assets() {
-    TYPES.forEach((name, type) -> files.put(name, new Asset(type, read(name))));
-  }
+  private Assets() {}
 
   public Optional<Asset> named(String name) {
-    return Optional.ofNullable(files.get(name));
+    return Optional.ofNullable(SOURCES.get(name))
+        .map(source -> files.computeIfAbsent(source, Assets::read));
   }
 
   /** Its address: a browser may keep for ever what it got from there. */
@@ -35,12 +42,12 @@ public final class Assets {
     return "/assets/%s?v=%08x".formatted(name, named(name).hashCode());
   }
 
-  private static String read(String name) {
-    try (InputStream in = Assets.class.getResourceAsStream("assets/" + name)) {
+  private static Asset read(Source source) {
+    try (InputStream in = Assets.class.getResourceAsStream(source.resource())) {
       if (in == null) {
-        throw new IllegalStateException("the class path lacks assets/" + name);
+        throw new IllegalStateException("the class path lacks " + source.resource());
       }
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      return new Asset(source.type(), new String(in.readAllBytes(), StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,5 +1,6 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.http.Body;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Response;
@@ -26,13 +27,26 @@ public record DocsPage(Frame frame, String path, DocsMenu menu, String html) {
   private static final List<Extension> EXTENSIONS =
       List.of(TablesExtension.create(), HeadingAnchorExtension.create());
   private static final Parser PARSER = Parser.builder().extensions(EXTENSIONS).build();
-  private static final DocsMenu MENU =
-      DocsMenu.of(PARSER.parse(new String(read("/README.md"), StandardCharsets.UTF_8)));
+  private static final DocsMenu MENU = DocsMenu.of(parse(DocsMenu.INDEX));
+
+  /** Where the pages of earlier releases are now. The first pattern that matches a path counts. */
+  private static final List<Move> MOVES =
+      List.of(
+          new Move("/docs/benchmarks.md", "/docs/performance.md"),
+          new Move("/docs/election-policies.md", "/docs/elections.md"),
+          new Move("/docs/decisions/.*", "/docs/dev/decisions.md"),
+          new Move("/docs/reference/lookup.md", "/docs/dev/decisions.md"),
+          new Move("/docs/(.*)", "/docs/dev/$1"));
+
+  private record Move(String pattern, String target) {}
 
   /** A page or another file of the documentation, such as an example. */
   static Response of(PageData data, String path) {
+    if (path.equals("/docs/search.json")) {
+      return searchedPages();
+    }
     String moved = moved(path);
-    if (!exists(path) && exists(moved.replaceFirst("#.*", ""))) {
+    if (!exists(path) && exists(moved)) {
       return Response.empty(301)
           .with("Location", "../".repeat(path.split("/", -1).length - 2) + moved.substring(1));
     }
@@ -63,18 +77,25 @@ public record DocsPage(Frame frame, String path, DocsMenu menu, String html) {
     }
   }
 
-  /** Where a page of an earlier release is now, perhaps with the anchor of a section. */
+  /** The pages that search.js indexes in the browser. The daemon keeps nothing for the search. */
+  private static Response searchedPages() {
+    HtmlRenderer renderer = HtmlRenderer.builder().extensions(EXTENSIONS).build();
+    return Json.withList(
+        Map.of("pages", List.of()),
+        MENU.pagesForUsers(),
+        path -> Map.of("path", path, "html", renderer.render(parse(path))));
+  }
+
   private static String moved(String path) {
-    if (path.startsWith("/docs/decisions/") || path.equals("/docs/reference/lookup.md")) {
-      return "/docs/dev/decisions.md";
-    }
-    return switch (path) {
-      case "/docs/benchmarks.md" -> "/docs/performance.md";
-      case "/docs/election-policies.md" -> "/docs/elections.md";
-      case "/docs/floating-address.md" -> "/docs/elections.md#a-floating-address-for-two-hosts";
-      case "/docs/scrape-targets-reference.md" -> "/docs/scrape-targets.md";
-      default -> path.replaceFirst("^/docs/", "/docs/dev/");
-    };
+    return MOVES.stream()
+        .filter(move -> path.matches(move.pattern()))
+        .map(move -> path.replaceFirst(move.pattern(), move.target()))
+        .findFirst()
+        .orElse(path);
+  }
+
+  private static Node parse(String path) {
+    return PARSER.parse(new String(read(path), StandardCharsets.UTF_8));
   }
 
   private static boolean exists(String path) {

@@ -145,6 +145,56 @@ final class BrowserTest {
     assertThat(chromium.complaints).isEmpty();
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"WIDE", "DARK_PHONE"})
+  void theManualIsSearchedForCodesAndPastedWarnings(Mode mode) {
+    Page page = chromium.open(mode, base);
+    List<String> requests = new ArrayList<>();
+    page.onRequest(request -> requests.add(request.url()));
+    page.navigate("/docs/kubernetes/README.md");
+    assertThat(requests).noneMatch(url -> url.endsWith("lunr.js") || url.endsWith("search.json"));
+
+    assertThat(search(page, "<img src=x> leader:* ^~ __proto__ constructor")).isNotEmpty();
+    assertThat(page.locator("#results img")).hasCount(0);
+    assertThat(search(page, "xyzzy")).isEmpty();
+    assertThat(search(page, "Ring shop: Voter db-7 at 192.168.4.17:7946 doesn't answer"))
+        .startsWith("Runbooks › voter_missing");
+    assertThat(search(page, "Ring shop: db-7 is down. It went down at 03:12:44 UTC"))
+        .startsWith("Runbooks › host_down");
+    Chromium.shoot(page, "search-" + mode);
+    assertThat(chromium.faults(mode, page)).isEmpty();
+    assertThat(Chromium.width(page)).isLessThanOrEqualTo(mode.width);
+    assertThat(search(page, "host_down")).startsWith("Runbooks › host_down");
+    assertThat(requests).containsOnlyOnce(base + "/docs/search.json");
+
+    page.locator("#results a").first().click();
+    assertThat(page.locator("#host_down")).isInViewport();
+    page.goBack();
+    assertThat(page.locator("#results a").first()).hasText("Runbooks › host_down");
+    assertThat(chromium.complaints).isEmpty();
+    page.context().close();
+  }
+
+  @Test
+  void aSearchThatFailedCanBeRepeated() {
+    Page page = chromium.open(Mode.WIDE, base);
+    page.route("**/search.json", route -> route.abort());
+    page.navigate("/docs/README.md?q=host_down");
+    assertThat(page.locator("#results")).containsText("Search again");
+
+    page.unroute("**/search.json");
+    assertThat(search(page, "host_down")).isNotEmpty();
+    page.context().close();
+  }
+
+  /** Returns the titles of the results, once the page shows the query as it was typed. */
+  private static List<String> search(Page page, String query) {
+    page.getByLabel("Search the manual").fill(query);
+    page.keyboard().press("Enter");
+    assertThat(page.locator("#results [role=status]")).containsText(query);
+    return page.locator("#results a").allTextContents();
+  }
+
   @Test
   void openPageShowsADeathAndItsEndWithoutBeingLoadedAgain() {
     Page page = open(Mode.WIDE, "/default/ring");

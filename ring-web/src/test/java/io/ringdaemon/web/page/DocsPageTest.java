@@ -17,6 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The documentation that a daemon shows is complete, and its links lead somewhere. */
 final class DocsPageTest {
@@ -50,14 +52,16 @@ final class DocsPageTest {
     assertThat(broken).isEmpty();
   }
 
-  @Test
-  void aPageThatBecameASectionLeadsToThatSection() {
-    String page = "/docs/floating-address.md";
+  @ParameterizedTest
+  @CsvSource({
+    "/docs/benchmarks.md, /docs/performance.md",
+    "/docs/decisions/0017-locks.md, /docs/dev/decisions.md",
+    "/docs/reference/rings.md, /docs/dev/reference/rings.md"
+  })
+  void aPageThatHasMovedLeadsToItsNewPlace(String page, String place) {
     URI target = URI.create(page).resolve(site.page(page).headers().get("Location"));
 
-    assertThat(target)
-        .hasFragment("a-floating-address-for-two-hosts")
-        .matches(this::leadsSomewhere);
+    assertThat(target).hasPath(place).matches(this::leadsSomewhere);
   }
 
   @Test
@@ -71,31 +75,28 @@ final class DocsPageTest {
               files
                   .map(file -> ROOT.relativize(file).toString())
                   .filter(page -> page.endsWith(".md") && !page.startsWith("docs/dev/"))
+                  .filter(page -> !page.equals("docs/README.md"))
                   .map(page -> "href=\"../../" + page)
                   .toList());
     }
     assertThat(menu).contains("aria-current=\"page\">Kubernetes<").containsOnlyOnce("aria-current");
-    assertThat(html).contains("<td data-label=\"Meaning\">");
+    assertThat(site.page("/docs/history.md").body()).contains("<td data-label=\"Meaning\">");
   }
 
   @Test
   @Tag("slow")
-  void everyReleasedAnchorIsStillThere() throws IOException {
+  void everyLinkThatTheProductHasPrintedStillWorks() throws IOException {
     List<String> lines = Files.readAllLines(Path.of("src/test/resources/released/anchors.txt"));
 
-    assertThat(lines)
-        .isNotEmpty()
-        .allSatisfy(
-            line -> {
-              List<String> words = List.of(line.split(" ", -1));
-              String html = site.page(words.get(0)).body();
-              assertThat(
-                      words.stream()
-                          .skip(1)
-                          .filter(anchor -> !html.contains("id=\"" + anchor + "\"")))
-                  .as(words.get(0))
-                  .isEmpty();
-            });
+    assertThat(lines).isNotEmpty().map(URI::create).allMatch(this::leadsSomewhere);
+  }
+
+  @Test
+  void theSearchGetsItsLibraryAndThePagesForUsers() {
+    assertThat(site.page("/assets/lunr.js").body()).contains("lunr");
+    assertThat(site.page("/docs/search.json").body())
+        .contains("\"path\":\"/docs/runbooks.md\"", "id=\\\"host_down\\\"")
+        .doesNotContain("\"path\":\"/docs/dev/");
   }
 
   private boolean leadsSomewhere(URI target) {
