@@ -12,12 +12,12 @@ data_dir: data
 # moves the keys twice. SIGUSR1 and "systemctl restart" announce a restart. Can be reloaded.
 restart_grace: 0s
 
-# Whether the work of a process that has crashed on this host moves as soon as there is proof that it has ended. false: it moves
-# when its lease has ended. See docs/jobs-reference.md.
+# When a process on this host crashes, move its work as soon as the daemon has verified that the work has ended. false: the work
+# moves only when its lease has expired. See docs/jobs-reference.md.
 quick_failover: false
 
-# Whether changes of locks, jobs and pools are appended to logs in data_dir. false: each change rewrites its whole table, and strong
-# locks hold less. See docs/data.md.
+# Whether changes of locks, jobs and pools are appended to logs in data_dir. false: each change rewrites the whole file, such as
+# that of all jobs, and strong locks have a smaller size limit. See docs/data.md.
 table_log: false
 
 # The HTTP server for pages, API and commands. See docs/security.md.
@@ -88,8 +88,8 @@ memberlist:
   # Port at which other nodes reach this one, 0 to 65535. 0 means bind_port.
   advertise_port: 0
 
-  # If advertise_addr is a name, start again with its new address when that changes. false: only report it. See
-  # docs/peers.md.
+  # If advertise_addr is a DNS name and its address changes, the daemon restarts itself with the new address. false: it only
+  # reports the change. See docs/peers.md.
   follow_advertised_name: false
 
   # Allow gossip on any address without TLS or keys. Everyone who can reach the port can then join the rings.
@@ -99,8 +99,8 @@ memberlist:
   # The default port is bind_port. See docs/peers.md. Can be reloaded.
   join_members: []
 
-  # Gossip with the other daemons of the rings in etcd or Consul, and find their addresses in that store. Registrations, pools
-  # and elections need it there. It opens bind_port. See docs/peers.md.
+  # Gossip with the other daemons of the rings in etcd or Consul, and find their addresses in that store. A cluster with such a
+  # store needs this option for registrations, pools and elections. The daemon then listens on bind_port. See docs/peers.md.
   join_through_store: false
 
   # Name of the cluster, at most 255 characters. Nodes with different labels don't talk to each other, which keeps clusters in
@@ -123,7 +123,8 @@ memberlist:
   # How often to compare everything with a random node, 1s to 1h. This repairs what gossip missed.
   pull_push_interval: 30s
 
-  # How long Mimir, Loki and Tempo are sent the removal of an instance, 1s to 8760h, with engine: memberlist.
+  # For how long the daemon keeps telling Mimir, Loki and Tempo that an instance was removed, 1s to 8760h. Only used with engine:
+  # memberlist.
   left_ingesters_timeout: 5m
 
   # How long a removed instance is remembered, 1m to 8760h. A node that was away for longer can bring back what was removed
@@ -168,7 +169,7 @@ memberlist:
     # This node's zone, at most 255 characters. Empty: the instance_zone of the first ring that has one.
     instance_availability_zone: ""
 
-    # bridge: this node always gossips with other zones. member: only if its name is one of the two lowest in its zone.
+    # bridge: this node always gossips with other zones. member: it does so only if its name sorts first or second in its zone.
     role: member
 
 rings:
@@ -179,7 +180,7 @@ rings:
       # memberlist (gossip), etcd, consul, inmemory (this process only, for tests) or multi (two of them, to move a ring).
       store: memberlist
 
-      # Put before the key, at most 512 characters. Mimir, Loki and Tempo use collectors/, too.
+      # Prefix of the ring's key in the store, at most 512 characters. Mimir, Loki and Tempo use collectors/, too.
       prefix: collectors/
 
       # Connection to etcd, if the ring is stored there.
@@ -249,7 +250,7 @@ rings:
         # How many times per second to read a ring that keeps changing, 0 to 1000. 0 means no limit.
         watch_rate_limit: 1.0
 
-        # How many reads in a row may exceed that rate, 1 to 1000.
+        # How many reads in a row may exceed watch_rate_limit, 1 to 1000.
         watch_burst_size: 2
 
         # Longest pause before a change is tried again, 10ms to 1m.
@@ -306,21 +307,23 @@ rings:
     # How long a new instance waits for conflicting claims to its tokens before it becomes ACTIVE, 0s to 1h.
     tokens_observe_period: 5s
 
-    # How often the instance writes a heartbeat, 100ms to 1h. Only in etcd and Consul, and with engine: memberlist;
-    # other gossip knows which nodes are alive.
+    # How often the instance writes a heartbeat, 100ms to 1h. Only used in etcd and Consul, and with engine: memberlist. The
+    # default engine finds failed nodes by pings instead.
     heartbeat_period: 5s
 
-    # Age at which an instance's heartbeat makes it unhealthy, 1s to 24h; longer than heartbeat_period. In gossip: how long an
-    # instance counts as healthy if this node has never met its node. Rings that discover_rings finds have longer timeouts if
-    # their instances send heartbeats less often.
+    # Age at which an instance's heartbeat makes it unhealthy, 1s to 24h; longer than heartbeat_period. In a ring in gossip, it is
+    # the time for which an instance counts as healthy although this daemon has never met that instance's daemon. Rings that
+    # discover_rings finds have longer timeouts if their instances send heartbeats less often.
     heartbeat_timeout: 1m
 
-    # In etcd and Consul: gossip tells who is down, and the leader writes one heartbeat for all. Begins when all daemons of the ring
-    # have it. Needs memberlist.join_through_store, and a heartbeat_timeout of three periods or more. See docs/stores.md.
+    # For a ring in etcd or Consul: find failed hosts by gossip, and let the leader write the heartbeats of all hosts at once.
+    # Takes effect when all daemons of the ring have it. Needs memberlist.join_through_store, and a heartbeat_timeout of three
+    # periods or more. See docs/stores.md.
     health_from_mesh: false
 
-    # In etcd and Consul: move the jobs from one value to a key each, which only the leader writes. Begins when all daemons of the ring
-    # have it, and lasts until "ring-daemon jobs --fold". Needs memberlist.join_through_store. See docs/stores.md.
+    # For a ring in etcd or Consul: store each job in its own key, which only the leader writes, instead of all jobs in one. Takes
+    # effect when all daemons of the ring have it, and lasts until "ring-daemon jobs --fold". Needs memberlist.join_through_store.
+    # See docs/stores.md.
     jobs_as_entries: false
 
     # How many instances own each key, 1 to 100.
@@ -389,7 +392,7 @@ rings:
       #   name: ""         # Shown in logs and events, at most 64 characters. Empty: the program, or the host of the webhook.
       #   command: []      # Program and arguments, for example [touch, /var/lib/ring-daemon/leader].
       #   webhook: ""      # URL that is sent a JSON object by POST.
-      #   format: auto     # Of that object: json, slack, discord or teams. auto knows these services by their URLs.
+      #   format: auto     # Format of the webhook's body: json, slack, discord or teams. auto recognizes these services by their URLs.
       #   timeout: 10s     # How long one attempt may take, 100ms to 10m.
       #   retries: 3       # How often a failed webhook is tried again, 0 to 10.
       on_leader_start: []
@@ -418,7 +421,7 @@ rings:
 #   partitions: []                        # Numbers of the partitions that this node owns, for example [3, 4]; up to 1000 numbers from 0 to 4095. Empty: the number at the end of its instance's name, such as 3 for store-3.
 #   key_hash: fnv1a                       # How keys are hashed: fnv1a, which puts similar keys into the same partition, or mixed. All owners must agree; with register: false, their hash is used.
 #   min_partition_owners_count: 1         # How many owners a new partition needs to become active, 0 to 100.
-#   min_partition_owners_duration: 10s    # How long they must have been owners, 0s to 24h.
+#   min_partition_owners_duration: 10s    # How long a new partition must have had those owners to become active, 0s to 24h.
 #   delete_inactive_partition_after: 13h  # When an inactive partition without owners is deleted, 0s to 8760h. 0s means never.
 partition_rings: {}
 
@@ -450,8 +453,8 @@ ha:
   # How long the elected replica must be silent before another is elected, 1s to 1h.
   failover_timeout: 30s
 
-  # Measure that by the timestamps of samples, not by their arrival. This avoids overlaps if samples arrive late, but the
-  # clocks of the Prometheus servers must agree.
+  # Measure failover_timeout by the timestamps of samples, not by their arrival. This avoids overlaps if samples arrive late, but
+  # the clocks of the Prometheus servers must agree.
   use_sample_time: false
 
   # How many clusters a tenant can have, 0 to 1000000. 0 means no limit.
@@ -485,7 +488,7 @@ jobs:
   # Hooks to run when a job becomes overdue.
   on_overdue: []
 
-  # Hooks to run when such a job is healthy again.
+  # Hooks to run when a failing or overdue job is healthy again.
   on_recovery: []
 
 # Options for pools, which give each item of a list to one worker. See docs/pools.md.
@@ -493,16 +496,16 @@ pools:
   # Whether a program with a worker's token may create a pool that doesn't exist. Only operators can change a list.
   workers_may_create: false
 
-  # Shortest lease of the workers and candidates that use this daemon, 0s to 10m. One that asks for less gets this. Their work
-  # then outlasts a slow restart of the daemon, but moves that much later after a crash.
+  # Shortest lease of the workers and candidates that use this daemon, 0s to 10m. A shorter lease is raised to this value. Their
+  # work then outlasts a slow restart of the daemon, but moves that much later after a crash.
   min_lease: 0s
 
   # Other ways to this same cluster, such as the URL of another daemon or of a load balancer; at most 8. Workers and candidates
   # renew their leases there while their own daemon is away. They send their token there, too.
   fallback_urls: []
 
-  # Whether min_lease leaves out the workers and candidates that can use fallback_urls. Their work then moves sooner after
-  # a crash, but stops if the cluster has no leader for longer than their own lease.
+  # Whether workers and candidates that can use fallback_urls may keep a lease that is shorter than min_lease. Their work then
+  # moves sooner after a crash, but stops if the cluster has no leader for longer than their own lease.
   fallback_skips_min_lease: false
 
 # Sessions and locks with Consul's HTTP API, so that Consul clients can elect a leader. See docs/locks.md.
@@ -513,9 +516,10 @@ locks:
   # The ring whose leader grants the locks. They are kept where the ring is stored. Empty: the ring that has locks, or else the first.
   ring: ""
 
-  # Whether a change of locks counts only once a majority of voters has it on disk, so that no lock is granted twice. The ring needs
-  # voters. It takes effect when all daemons that can lead have it, also those that don't serve locks. "init" sets it.
-  # If the ring is in etcd or Consul: whether this daemon asks the store before it answers a read without ?stale.
+  # Whether a change of locks counts only once a majority of voters has it on disk, so that no lock is granted twice. The ring
+  # needs voters. It takes effect when all daemons that can lead have it, also those that don't serve locks. "init" sets it. In
+  # etcd or Consul the option has another effect: this daemon asks the store before it answers a read, unless the request has
+  # ?stale.
   strong: false
 
 # A DNS server that names the leader and the members of each ring, in the domain ring.internal. See docs/routing.md.
