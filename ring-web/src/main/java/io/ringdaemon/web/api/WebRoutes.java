@@ -13,8 +13,11 @@ import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
+import io.ringdaemon.web.page.DocsPage;
 import io.ringdaemon.web.page.PageRoutes;
 import io.ringdaemon.web.page.PartitionRoutes;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -90,9 +93,22 @@ public final class WebRoutes {
         .get("/README.md", page(pages::docs))
         .get("/LICENSE", page(pages::docs))
         .get("/clients/README.md", page(pages::docs))
-        .get("/docs/{path...}", page(pages::docs))
+        .get(
+            "/docs/{path...}",
+            page(
+                request ->
+                    request.path().equals("/docs/search.json")
+                        ? searchedPages()
+                        : pages.docs(request)))
         .get("/watch", now(pages::watch))
         .get("/assets/{file}", now(pages::asset));
+  }
+
+  private static Response searchedPages() {
+    return Json.withList(
+        Map.of("pages", List.of()),
+        DocsPage.searchedPaths(),
+        path -> Map.of("path", path, "html", DocsPage.bareHtml(path)));
   }
 
   private static Response dskit(RingStatus status, Request request) {

@@ -1,6 +1,5 @@
 package io.ringdaemon.web.page;
 
-import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.http.Body;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Response;
@@ -42,9 +41,7 @@ public record DocsPage(Frame frame, String path, DocsMenu menu, String html) {
 
   /** A page or another file of the documentation, such as an example. */
   static Response of(PageData data, String path) {
-    if (path.equals("/docs/search.json")) {
-      return searchedPages();
-    }
+
     String moved = moved(path);
     if (!exists(path) && exists(moved)) {
       return Response.empty(301)
@@ -78,12 +75,13 @@ public record DocsPage(Frame frame, String path, DocsMenu menu, String html) {
   }
 
   /** The pages that search.js indexes in the browser. The daemon keeps nothing for the search. */
-  private static Response searchedPages() {
-    HtmlRenderer renderer = HtmlRenderer.builder().extensions(EXTENSIONS).build();
-    return Json.withList(
-        Map.of("pages", List.of()),
-        MENU.pagesForUsers(),
-        path -> Map.of("path", path, "html", renderer.render(parse(path))));
+  public static List<String> searchedPaths() {
+    return MENU.pagesForUsers();
+  }
+
+  /** One of the {@link #searchedPaths}, without menu and frame. */
+  public static String bareHtml(String path) {
+    return HtmlRenderer.builder().extensions(EXTENSIONS).build().render(parse(path));
   }
 
   private static String moved(String path) {
