@@ -18,7 +18,27 @@ class NewPeersTest {
   @Test
   void stateIsExchangedWithEachOfManyNewPeers() {
     GossipNet net = new GossipNet(1, false);
+    net.new Node("n0");
+    net.runFor(Duration.ofMinutes(1));
+    IntStream.range(1, 20).forEach(i -> net.new Node("n" + i));
+
+    assertThat(askedByTheFirst(net)).hasSize(19);
+  }
+
+  @Test
+  void nodesThatStartTogetherAskFewPeersAndStillAgree() {
+    GossipNet net = new GossipNet(1, false);
     IntStream.range(0, 20).forEach(i -> net.new Node("n" + i));
+    net.nodes.forEach(node -> node.beat(4, InstanceState.ACTIVE));
+
+    assertThat(askedByTheFirst(net)).hasSizeLessThan(12);
+    assertThat(net.equal()).isTrue();
+    assertThat(net.nodes)
+        .allMatch(node -> node.store.firstContact().toCompletableFuture().isDone());
+  }
+
+  /** The peers with which the first node begins an exchange in the next ten seconds. */
+  private static Set<NodeLife> askedByTheFirst(GossipNet net) {
     GossipKvStore store = net.nodes.get(0).store;
     Set<NodeLife> asked = new HashSet<>();
     for (int i = 0; i < 100; i++) {
@@ -27,7 +47,7 @@ class NewPeersTest {
           .filter(it -> it.sent() && it.message() instanceof Message.Summary sent && !sent.answer())
           .forEach(it -> asked.add(it.peer()));
     }
-    assertThat(asked).hasSize(19);
+    return asked;
   }
 
   @Test
@@ -54,7 +74,7 @@ class NewPeersTest {
     GossipNet net = new GossipNet(1, false);
     IntStream.range(0, 100).forEach(i -> net.new Node("n" + i));
     net.nodes.get(0).beat(4, InstanceState.ACTIVE);
-    net.runFor(Duration.ofSeconds(45));
+    net.runFor(Duration.ofMinutes(1));
     GossipKvStore newcomer = net.new Node("new").store;
     Set<NodeLife> callers = new HashSet<>();
     for (int i = 0; i < 100; i++) {
