@@ -28,7 +28,7 @@ class Worker:
     Coroutines run on the loop in which it is created, or on the library's if there is none. If the daemon refuses the worker, as for
     a pool that doesn't exist yet, it logs that, stops its items, and tries again every second. While wait() is called, it ends instead.
 
-    It leaves when the process exits. docs/python-web.md says what happens after a fork.
+    It leaves when the process exits. docs/python-processes.md says what happens after a fork.
     """
 
     def __init__(

@@ -30,7 +30,7 @@ final class Timeouts {
       return Optional.empty();
     }
     return Optional.of(
-        "Leaders stepped down %d times in %d minutes, because hosts stalled or answered late. %s, see docs/voters.md."
+        "Leaders stepped down %d times in %d minutes, because hosts stalled or answered late. %s, see docs/voters-reference.md."
             .formatted(
                 count,
                 WINDOW.toMinutes(),

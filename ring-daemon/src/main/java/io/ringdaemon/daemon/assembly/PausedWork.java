@@ -90,7 +90,7 @@ final class PausedWork implements Feature {
               "jobs",
               jobs,
               "They begin again when the move is finished.",
-              "Finish the move, see docs/stores.md."));
+              "Finish the move, see docs/store-migration.md."));
     }
     if (!pools.isEmpty()) {
       problems.add(
@@ -98,11 +98,11 @@ final class PausedWork implements Feature {
               "pools or elections",
               pools,
               "Their workers are refused, and the move won't take them along.",
-              "Set the store back, save a snapshot, and remove them before the move. See docs/stores.md."));
+              "Set the store back, save a snapshot, and remove them before the move. See docs/store-migration.md."));
     }
     return problems.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Summary("Move of ring " + ring.ring(), "/docs/stores.md", problems));
+        : Optional.of(new Summary("Move of ring " + ring.ring(), "/docs/store-migration.md", problems));
   }
 
   private Finding warning(String kind, List<String> names, String effect, String action) {

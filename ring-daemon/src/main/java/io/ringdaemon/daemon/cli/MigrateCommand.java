@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
       "STORE is etcd, consul or memberlist, at the address in the configuration, or",
       "etcd://HOST:PORT[,...], consul://HOST:PORT, memberlist://HOST:PORT[,...]. Nothing is deleted.",
       "If both stores have an instance, the newer entry wins. Daemons can keep running;",
-      "docs/stores.md explains the steps.",
+      "docs/store-migration.md explains the steps.",
       "",
       "Examples:",
       "  ring-daemon migrate --from memberlist://127.0.0.1:7946 --to etcd://127.0.0.1:2379",
@@ -119,7 +119,7 @@ final class MigrateCommand extends CliCommand {
     if (!pools.isEmpty()) {
       throw new CommandFailure(
           ExitCode.NO,
-          "Nothing was copied, because the ring %s has pools or elections, which can't be moved: %s. A snapshot can move them: see docs/stores.md, \"Move a ring to another store\"."
+          "Nothing was copied, because the ring %s has pools or elections, which can't be moved: %s. A snapshot can move them: see docs/store-migration.md, \"With downtime\"."
               .formatted(ring, String.join(", ", pools)));
     }
   }

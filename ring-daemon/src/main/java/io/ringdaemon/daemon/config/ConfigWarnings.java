@@ -65,7 +65,7 @@ final class ConfigWarnings {
 
     /** Hosts that use different stores each have a leader, so a store isn't simply changed. */
     void needStore(boolean met, String condition, String options) {
-      need(met, condition, options, "follow docs/stores.md to change that");
+      need(met, condition, options, "follow docs/store-migration.md to change that");
     }
 
     private void need(boolean met, String condition, String options, String remedy) {

@@ -221,7 +221,7 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
     problems.addAll(leftBehind);
     return problems.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Summary("Ring of " + kind.title(), "/docs/rings.md", problems));
+        : Optional.of(new Summary("Ring of " + kind.title(), "/docs/add-ring.md", problems));
   }
 
   @Override

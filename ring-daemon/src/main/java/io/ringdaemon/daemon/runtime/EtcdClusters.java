@@ -260,7 +260,7 @@ public final class EtcdClusters {
     public Optional<Summary> summary() {
       return Optional.of(findings)
           .filter(it -> !it.isEmpty())
-          .map(it -> new Summary("etcd", "/docs/stores.md", it));
+          .map(it -> new Summary("etcd", "/docs/store-failures.md", it));
     }
 
     @Override

@@ -63,7 +63,7 @@ record RingRefusals(String title, RingChooser<?> chooser) {
         : new Refusal(
             "%s has them in the ring %s, which this host doesn't use for them"
                 .formatted(host, chooser.nameOf(ring)),
-            "Configure that ring as on %s, or finish the change on all hosts: see docs/rings.md."
+            "Configure that ring as on %s, or finish the change on all hosts: see docs/add-ring.md."
                 .formatted(host),
             false);
   }
@@ -102,7 +102,7 @@ record RingRefusals(String title, RingChooser<?> chooser) {
         "%s were left behind in the ring %s: %s."
             .formatted(Wording.capital(title), left.name(), Wording.names(left.contents())),
         "This host uses the ring %s, and doesn't serve them.".formatted(chooser.nameOf(ring)),
-        "Create again what you still need, or get them back as in docs/rings.md. Only then delete %s and restart the daemon."
+        "Create again what you still need, or get them back as in docs/add-ring.md. Only then delete %s and restart the daemon."
             .formatted(left.paths()));
   }
 

@@ -97,7 +97,7 @@ public final class StoreWarnings implements Feature {
             watch.fillingUp().ifPresent(space -> problems.add(fillingUp(store, space))));
     return problems.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Summary("Store", "/docs/stores.md", problems));
+        : Optional.of(new Summary("Store", "/docs/store-failures.md", problems));
   }
 
   private static Finding restored(Noted noted, Map<String, Instant> lines) {
@@ -115,7 +115,7 @@ public final class StoreWarnings implements Feature {
         "All changes since the backup are lost. A cron job can repeat its turn, a service can run"
             + " twice until its lease ends, and a lock can be granted while its former holder still"
             + " works.",
-        "Check your jobs, pauses and locks. To start afresh on purpose, see docs/stores.md, \"After a restore\". "
+        "Check your jobs, pauses and locks. To start afresh on purpose, see docs/store-failures.md, \"After a restore\". "
             + howToEnd(noted));
   }
 

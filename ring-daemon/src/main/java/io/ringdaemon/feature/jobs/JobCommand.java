@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
       "Start this on every host. With --every, one host runs COMMAND, and the others exit with 0 and"
           + " print nothing. Without it, COMMAND is a service: it runs on one host, and moves to another"
           + " when it ends or its host fails. COMMAND gets JOB_NAME and JOB_EPOCH in its environment."
-          + " docs/jobs.md explains the guarantees."
+          + " docs/jobs-reference.md explains the guarantees."
     },
     footer = {
       "",

@@ -246,8 +246,8 @@ final class JobProblems {
                         "Jobs wait, because " + why + ".",
                         "None begins until then.",
                         !ring.isGossiped()
-                            ? "Check the store: see docs/stores.md."
-                            : "Start the missing voters, and check their data_dir: see docs/jobs.md.")));
+                            ? "Check the store: see docs/store-failures.md."
+                            : "Start the missing voters, and check their data_dir: see docs/jobs-reference.md.")));
     return problems;
   }
 

@@ -74,7 +74,7 @@ record JobRing(
       var moving =
           node.create(() -> place.gossip().map(it -> new SavedTable<>(it, key, disk, false)));
       String refusal =
-          "This node runs no jobs while the ring %s has two stores. Finish its move, see docs/stores.md."
+          "This node runs no jobs while the ring %s has two stores. Finish its move, see docs/store-migration.md."
               .formatted(place.ring());
       return new JobRing(
           ring, place.store(), Optional.empty(), file, moving, refusal, Optional::empty);

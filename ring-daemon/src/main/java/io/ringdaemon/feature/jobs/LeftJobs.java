@@ -50,7 +50,7 @@ record LeftJobs(String ring, Path file, JobTable table) {
   }
 
   private String remedy() {
-    return "Configure that ring as before, see docs/jobs.md. Or, if no host uses it, delete %s and restart the daemon: its jobs then forget their last runs and pauses."
+    return "Configure that ring as before, see docs/jobs-reference.md. Or, if no host uses it, delete %s and restart the daemon: its jobs then forget their last runs and pauses."
         .formatted(file);
   }
 }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
           + " answer for 1.2 s, COMMAND and its child processes get SIGTERM, then SIGKILL 1.8 s after"
           + " the last good answer. Then it waits again. Exits when COMMAND exits. Signals (INT,"
           + " TERM, HUP, USR1, USR2) go to COMMAND. If the daemon can't be reached, it keeps trying."
-          + " docs/elections.md explains the guarantees.",
+          + " docs/lead-command.md explains the guarantees.",
       "",
       "Only healthy instances lead. If the ring checks COMMAND itself, it never starts: use"
           + " \"ring-daemon job --check\" instead."

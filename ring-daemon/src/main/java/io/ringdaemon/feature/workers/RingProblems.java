@@ -88,8 +88,8 @@ public final class RingProblems {
                         Wording.capital(ring.kind().plural()) + " wait, because " + why + ".",
                         "No item moves until then, and workers may stop.",
                         ring.isInStore()
-                            ? "If that lasts, check the store: see docs/stores.md."
-                            : "Start the missing voters, and check their data_dir: see docs/voters.md.")
+                            ? "If that lasts, check the store: see docs/store-failures.md."
+                            : "Start the missing voters, and check their data_dir: see docs/voters-reference.md.")
                     .about(missingVoters(ring)));
   }
 

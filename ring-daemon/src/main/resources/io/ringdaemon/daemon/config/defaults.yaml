@@ -277,7 +277,7 @@ rings:
         # Accept any certificate. Only for tests.
         tls_insecure_skip_verify: false
 
-      # Keeps the ring in two stores at once, so that you can move it while lookups go on. See docs/stores.md.
+      # Keeps the ring in two stores at once, so that you can move it while lookups go on. See docs/store-migration.md.
       multi:
         # Store that is read and written: memberlist, etcd, consul or inmemory. Can be reloaded.
         primary: ""
@@ -385,7 +385,7 @@ rings:
       voters: []
 
       # For how many seconds a host may stall without costing the leader its lead, 1 to 5. Needs voters. After a crash, the next
-      # leader takes twice this time. It can be changed host by host. See docs/voters.md.
+      # leader takes twice this time. It can be changed host by host. See docs/voters-reference.md.
       patience: 1
 
       # Hooks to run in order when this node's instance becomes the leader, at most 16. Each is a command or a webhook.
@@ -480,7 +480,7 @@ ha:
 # on_leader_start. Give all nodes the same. See docs/problems.md. Can be reloaded.
 on_problem: []
 
-# Hooks that report the state of jobs. Whichever daemon leads runs them, so configure them on all nodes. See docs/jobs.md.
+# Hooks that report the state of jobs. Whichever daemon leads runs them, so configure them on all nodes. See docs/job-alerts.md.
 jobs:
   # Hooks to run in order when a job begins to fail, at most 16, with the options of on_leader_start.
   on_failure: []
@@ -522,7 +522,7 @@ locks:
   # ?stale.
   strong: false
 
-# A DNS server that names the leader and the members of each ring, in the domain ring.internal. See docs/routing.md.
+# A DNS server that names the leader and the members of each ring, in the domain ring.internal. See docs/dns.md.
 dns:
   # Address to listen on. Any address but loopback requires allow_insecure.
   listen_address: 127.0.0.1

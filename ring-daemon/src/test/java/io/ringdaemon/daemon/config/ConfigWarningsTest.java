@@ -31,7 +31,7 @@ final class ConfigWarningsTest {
           rings: {a: {register: false, leader_election: {on_leader_start: [{command: [id]}]}}} | rings.a.leader_election.on_leader_start: no effect
           rings: {a: {register: false, leader_election: {enabled: false, policy: oldest}}} | rings.a.leader_election.policy: no effect
           rings: {a: {heartbeat_period: 1s}} | rings.a.heartbeat_period: no effect
-          rings: {a: {kvstore: {etcd: {endpoints: ["h:1"]}}}} | rings.a.kvstore.etcd: no effect without store: etcd: follow docs/stores.md
+          rings: {a: {kvstore: {etcd: {endpoints: ["h:1"]}}}} | rings.a.kvstore.etcd: no effect without store: etcd: follow docs/store-migration.md
           rings: {a: {kvstore: {consul: {acl_token: secret}}}} | rings.a.kvstore.consul: no effect without store: consul
           rings: {a: {kvstore: {multi: {primary: etcd}}}} | rings.a.kvstore.multi: no effect
           rings: {a: {kvstore: {store: consul, consul: {tls_ca_path: ca}}}} | rings.a.kvstore.consul.tls_ca_path: no effect without tls_enabled

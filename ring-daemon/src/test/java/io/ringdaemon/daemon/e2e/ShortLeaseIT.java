@@ -206,7 +206,7 @@ class ShortLeaseIT {
               .map(it -> "\"https://127.0.0.1:" + it.httpPort + "\"")
               .collect(Collectors.joining(", ", "[", "]"));
       String section = Docs.block("fast-takeover.md", "yaml").replaceFirst("\\[.*]", others);
-      edit(node, "pools:\n  workers_may_create: true\n", section);
+      edit(node, "\npools:\n", "\n" + section);
       restart(node);
       Files.write(
           folder.resolve("hosts.pem"),

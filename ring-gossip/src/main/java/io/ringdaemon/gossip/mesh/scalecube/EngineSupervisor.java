@@ -203,7 +203,6 @@ final class EngineSupervisor {
   /** Handles a peer's message. The caller has compared its sender with the peer's introduction. */
   void received(Swim swim) throws SwimCheck.MalformedMessageException {
     transport.received(swim);
-
     if (parts.fanout.large() && SwimRecords.tableSize(swim) > Mesh.MAX_SMALL_CLUSTER) {
       pings.pingMissing(
           SwimRecords.of(swim)
