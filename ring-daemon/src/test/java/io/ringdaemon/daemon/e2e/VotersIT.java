@@ -45,7 +45,10 @@ class VotersIT {
 
       String first =
           "voters default --add=%s --add=%s --add=%s".formatted(address(0), address(1), address(2));
-      assertThat(run(1, "status")).startsWith("0 ").contains("has no voters", first);
+      // Starting so many programs can stall the daemons, which they report for half a minute.
+      String healthy =
+          cluster.await(SOON, "no warning", () -> run(1, "status"), it -> it.startsWith("0 "));
+      assertThat(healthy).contains("has no voters", first);
       assertThat(run(1, first + file(1))).startsWith("0 ").contains("Wrote the voters");
       awaitVoters(0, 1, 2);
       assertThat(cluster.nodes.get(0).json("/api/v1/pools/cameras").path("strength").asString())
