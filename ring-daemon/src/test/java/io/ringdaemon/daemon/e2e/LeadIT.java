@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -257,6 +258,18 @@ class LeadIT {
 
   @Test
   void signalsAndTheExitCodeComeThrough() throws Exception {
+    // If a busy host lets the lease lapse, lead says so, and its TERM can come before our INT.
+    String lapse = "Stopping the command|The command was stopped";
+    assertThat(Repeats.whileRefused(lapse, this::interruptLead)).startsWith("42 ");
+    assertThat(stamps().stream().map(Stamp::what).filter(what -> !what.equals("USR1")))
+        .endsWith("INT");
+  }
+
+  /** Sends USR1 and INT to a new {@code lead}. Returns its exit code, a space, and its output. */
+  private String interruptLead() throws Exception {
+    Path log = folder.resolve("lead.log");
+    Files.deleteIfExists(log);
+    Files.deleteIfExists(folder.resolve("journal"));
     Process lead = lead(cluster.lastingLeader(START));
     awaitStart(1);
     cluster.until(
@@ -273,9 +286,7 @@ class LeadIT {
         });
     signal("INT", lead.pid());
     assertThat(lead.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    assertThat(lead.exitValue()).isEqualTo(42);
-    assertThat(stamps().stream().map(Stamp::what).filter(what -> !what.equals("USR1")))
-        .endsWith("INT");
+    return lead.exitValue() + " " + Files.readString(log);
   }
 
   @Test
