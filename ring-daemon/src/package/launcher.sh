@@ -91,6 +91,8 @@ set_compiling() {
   compiling="$compiling -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfilingStartPercentage=33"
   compiling="$compiling -XX:Tier3InvocationThreshold=600 -XX:Tier3MinInvocationThreshold=300"
   compiling="$compiling -XX:-C1ProfileBranches -XX:-C1ProfileVirtualCalls -XX:-C1ProfileCheckcasts"
+  # Java would raise those thresholds while its compiler is busy, and so interpret a daemon's first 20 s under load.
+  compiling="$compiling -XX:Tier3LoadFeedback=100"
   # Java 17 inlines a call that the interpreter has seen 100 times. Later ones compare that count with all runs of the method, so
   # their compiled code must go on counting.
   if is_java_17; then
