@@ -102,7 +102,8 @@ final class PausedWork implements Feature {
     }
     return problems.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Summary("Move of ring " + ring.ring(), "/docs/store-migration.md", problems));
+        : Optional.of(
+            new Summary("Move of ring " + ring.ring(), "/docs/store-migration.md", problems));
   }
 
   private Finding warning(String kind, List<String> names, String effect, String action) {

@@ -129,8 +129,8 @@ final class LeaderApi {
   }
 
   /**
-   * Whether {@code ?holder=} may do the leader's work here. The lease lasts {@code
-   * leaseMillis} from the request, and the holder renews it by asking again.
+   * Whether {@code ?holder=} may do the leader's work here. The lease lasts {@code leaseMillis}
+   * from the request, and the holder renews it by asking again.
    */
   CompletionStage<Response> lease(Request request) {
     RingStatus status = standing(request);
