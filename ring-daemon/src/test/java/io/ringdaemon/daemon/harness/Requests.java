@@ -37,6 +37,7 @@ public final class Requests {
           "hasn't found its cluster",
           "can't tell yet whether the ring",
           "is starting them in the ring",
+          "The voter \\S+ doesn't answer about",
           "grants nothing until the store of the ring");
 
   private static final HttpClient HTTP =
