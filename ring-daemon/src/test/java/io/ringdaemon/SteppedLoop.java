@@ -111,6 +111,11 @@ public final class SteppedLoop implements Loop, WorkQueue.Owner {
     until("time passes", () -> !hasTaskBy(end));
   }
 
+  /** Whether a deadline is set, and hasn't been cancelled. */
+  public synchronized boolean hasDeadline() {
+    return tasks.stream().anyMatch(it -> it.isDeadline && !it.cancelled.get());
+  }
+
   private synchronized boolean hasTaskBy(long time) {
     return !tasks.isEmpty() && tasks.element().at <= time;
   }

@@ -217,6 +217,7 @@ class LockInVirtualTimeTest {
     consul.fail(Integer.MAX_VALUE);
     CompletableFuture<Void> released = on(lock::release);
     loop.until("it has tried", () -> consul.count("?release=") + consul.count("/destroy/") > 0);
+    loop.until("it has seen the failure", loop::hasDeadline);
 
     Duration step = Duration.ofSeconds(1);
     for (long i = 1; i < ConsulLock.RENEWAL_TIMEOUT.dividedBy(step); i++) {
