@@ -119,7 +119,7 @@ final class MigrateCommand extends CliCommand {
     if (!pools.isEmpty()) {
       throw new CommandFailure(
           ExitCode.NO,
-          "Nothing was copied, because the ring %s has pools or elections, which can't be moved: %s. A snapshot can move them: see docs/store-migration.md, \"With downtime\"."
+          "Nothing was copied, because the ring %s has pools or elections, which can't be moved: %s. A snapshot can move them: see docs/store-migration.md, \"Before you begin\"."
               .formatted(ring, String.join(", ", pools)));
     }
   }
