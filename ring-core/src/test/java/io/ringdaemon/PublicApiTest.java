@@ -1,10 +1,10 @@
 package io.ringdaemon;
 
+import static io.ringdaemon.PublicNames.isVisible;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.internal.ProtocolLevel;
 import java.lang.reflect.Executable;
-import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,6 +33,25 @@ final class PublicApiTest {
             "Make the member package-private, or move it to an internal package. Don't extend the list")
         .containsExactlyInAnyOrderElementsOf(
             Files.readAllLines(Path.of("src/test/resources/released/internal-types.txt")));
+  }
+
+  @Test
+  void eachNewPublicNameIsListedWithItsReason() throws Exception {
+    PublicNames.assertAllAreListed();
+  }
+
+  @Test
+  void newMembersAndTypesAreFoundAndNeedAReason() {
+    String type = Leaky.class.getName();
+
+    assertThat(PublicNames.newNames(PublicNames.describe(Leaky.class), List.of(type + " field")))
+        .containsOnly(
+            type + "#inherited()",
+            type + "#method()",
+            type + "#new(ProtocolLevel[])",
+            type + "$Nested");
+    assertThat(PublicNames.withReasons(List.of("# a comment", "A#b()", "A#c() for clients")))
+        .containsExactly("A#c()");
   }
 
   abstract static class Hidden {
@@ -108,9 +127,5 @@ final class PublicApiTest {
         .filter(it -> isVisible(it.getModifiers()))
         .forEach(it -> signatures.addAll(leaks(it)));
     return signatures.stream().filter(it -> it.contains(".internal.")).distinct().toList();
-  }
-
-  private static boolean isVisible(int modifiers) {
-    return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
   }
 }

@@ -2,6 +2,7 @@ package io.ringdaemon.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.PublicNames;
 import io.ringdaemon.Released;
 import io.ringdaemon.ReleasedClasses;
 import java.io.IOException;
@@ -34,5 +35,10 @@ final class ReleasedStarterTest {
       }
     }
     Released.assertKept("properties.txt", current);
+  }
+
+  @Test
+  void eachNewPublicNameIsListedWithItsReason() throws Exception {
+    PublicNames.assertAllAreListed();
   }
 }

@@ -40,6 +40,8 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>Commit 8ff580ee wrote {@code released/crashes} in the same way, on a single host. Three
  * workers of a pool have crashed there, and the fourth is held back.
+ *
+ * <p>Commit 93f05677 wrote {@code released/etcd-ids}, with the label of {@code released/etcd}.
  */
 @Tag("slow")
 final class ReleasedTablesTest {
@@ -161,6 +163,27 @@ final class ReleasedTablesTest {
     }
   }
 
+  @Test
+  void theSavedIdOfEtcdStillKeepsAnotherClusterOut() throws Exception {
+    try (StoreProcess store = StoreProcess.start("etcd", folder);
+        ReleasedHosts hosts = new ReleasedHosts("etcd", folder)) {
+      Files.copy(
+          hosts.saved.resolve("../etcd-ids/etcd-clusters"), data("one").resolve("etcd-clusters"));
+      pointAt(store);
+      hosts.start("one");
+
+      eventually(
+          () ->
+              assertThat(hosts.ask("GET", "/api/v1/health", 200).toString())
+                  .contains("store_foreign", "but the store has a63918c170c694d9"));
+    }
+  }
+
+  private void pointAt(StoreProcess store) throws IOException {
+    Path config = folder.resolve("one/ring-daemon.yaml");
+    Files.writeString(config, Files.readString(config).replace(SAVED_STORE, store.address()));
+  }
+
   private void restore(ReleasedHosts hosts, String file) {
     String token = "--token-file=" + folder.resolve("one/operator.token");
     snapshot("restore", file, "--url=" + hosts.url(), token, "--request-timeout=1m");
@@ -174,8 +197,7 @@ final class ReleasedTablesTest {
 
   private void start(ReleasedHosts hosts, StoreProcess store, boolean withCopies)
       throws IOException {
-    Path config = folder.resolve("one/ring-daemon.yaml");
-    Files.writeString(config, Files.readString(config).replace(SAVED_STORE, store.address()));
+    pointAt(store);
     if (!withCopies) {
       delete("one", "*");
     }
