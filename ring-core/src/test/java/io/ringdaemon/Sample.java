@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -40,9 +41,18 @@ public final class Sample {
       return cases;
     }
     long seed = CHOICE.equals("committed") ? committedSeed() : Long.parseLong(CHOICE);
+    return chosenBy(seed, cases, step, shift);
+  }
+
+  /**
+   * The seed is hashed, because it also chooses the group of .ci/recipes. A test of one group meets
+   * only every fifth seed, and would never see four fifths of its cases.
+   */
+  static <T> List<T> chosenBy(long seed, List<T> cases, int step, int shift) {
     int every = Math.min(step, cases.size());
+    int start = new SplittableRandom(seed).nextInt(Integer.MAX_VALUE / 2);
     return IntStream.range(0, cases.size())
-        .filter(i -> (seed + shift + i) % every == 0)
+        .filter(i -> (start + shift + i) % every == 0)
         .mapToObj(cases::get)
         .toList();
   }

@@ -36,6 +36,10 @@ final class LockStories {
           new Scenario(
               "lapse-beside-an-expiry", 3, (sim, count) -> new LockStories(sim, count).lapse()),
           new Scenario(
+              "lapse-between-a-renewal-and-an-expiry",
+              3,
+              (sim, count) -> new LockStories(sim, count).renewalBeforeExpiry()),
+          new Scenario(
               "lapses-delay-an-expiry-once",
               3,
               (sim, count) -> new LockStories(sim, count).delayedExpiry()),
@@ -341,6 +345,29 @@ final class LockStories {
     assertThat(List.of(renewal, first, second))
         .allMatch(it -> it.toCompletableFuture().getNow(null).effect().orElseThrow().done());
     assertThat(answer(leader, one(Verb.CHECK_SESSION, "leader", "holder")).done()).isTrue();
+  }
+
+  /**
+   * A renewal waits for the end of a lapse, and the session's expiry waits behind it. It must not
+   * end a session whose renewal is confirmed.
+   */
+  private void renewalBeforeExpiry() {
+    names.forEach(this::start);
+    calm();
+    sim.runFor(Duration.ofSeconds(20));
+    String leader = StoreStories.leader(sim);
+    answer(leader, create("holder"));
+    var unused = submit(leader, new LockCommand.RenewSession("holder"));
+    sim.runFor(TTL.multipliedBy(2).plusMillis(sim.chance().nextInt(-300, 500)));
+    sim.running()
+        .forEach(it -> it.freeze(Duration.ofMillis(it.name().equals(leader) ? 1_510 : 2_400)));
+    sim.runFor(Duration.ofMillis(sim.chance().nextInt(1_600)));
+
+    var renewal = submit(leader, new LockCommand.RenewSession("holder"));
+    sim.runFor(Duration.ofSeconds(5));
+
+    boolean isRenewed = renewal.toCompletableFuture().getNow(null).effect().orElseThrow().done();
+    assertThat(gossiped.get(leader).session("holder").isPresent()).isEqualTo(isRenewed);
   }
 
   /** Four pauses of 2.5 s add 10 s to the 20 s of a dead holder's session, and no more. */
