@@ -269,8 +269,8 @@ class Events:
         say(f"  moves {host.name} {round_trip} ms away")
         self._cluster.split()
         host.slow_link(round_trip)
-        warning = re.compile("ping_interval|to answer a ping")
-        self._cluster.wait_out(lambda: "" if warning.search(str(self._cluster.warnings_of(host))) else "no warning names the delay")
+        warning = re.compile("ping_interval")
+        self._cluster.wait_out(lambda: "" if warning.search(str(self._cluster.warnings_of(host))) else "no warning names the distance")
         self._cluster.await_work()
 
     def thin_link(self) -> None:

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * How long each peer takes to answer a ping. A busy host delays only some answers, and distance
- * delays all. So a peer is distant only if none has been quick for ten minutes. Late answers count
- * too.
+ * delays all. So a peer is distant if none has been quick for a minute and the latest are alike, or
+ * if none has been quick for ten minutes. Late answers count too.
  *
  * <p>Confined to the loop, except {@link #of} and {@link #problem}. <b>Bounds:</b> {@link
  * #MAX_PINGS} unanswered pings, and {@link #SAMPLES} answers of each known peer.
@@ -33,7 +33,10 @@ public final class RoundTrips {
 
   private record Ping(String address, long sentAt) {}
 
-  private static final long DISTANCE_WINDOW = Duration.ofMinutes(10).toNanos();
+  /** How long slow answers count as overload: if they take about equally long, and if they vary. */
+  private static final Duration STEADY_OVERLOAD = Duration.ofMinutes(1);
+
+  private static final Duration VARYING_OVERLOAD = Duration.ofMinutes(10);
 
   /**
    * @param times the latest first; that one has arrived at {@code lastAt}
@@ -42,6 +45,12 @@ public final class RoundTrips {
   private record Answers(List<Duration> times, long lastAt, OptionalLong quickAt) {
     Duration shortest() {
       return Collections.min(times);
+    }
+
+    boolean showDistance() {
+      boolean areAlike = Collections.max(times).toNanos() <= shortest().toNanos() * 5 / 4;
+      Duration overload = areAlike ? STEADY_OVERLOAD : VARYING_OVERLOAD;
+      return quickAt.stream().allMatch(at -> lastAt - at >= overload.toNanos());
     }
   }
 
@@ -108,11 +117,10 @@ public final class RoundTrips {
 
   private String describe(String peer, Answers latest) {
     long roundTrip = latest.shortest().toMillis();
-    boolean wasQuick = latest.quickAt.stream().anyMatch(at -> latest.lastAt - at < DISTANCE_WINDOW);
-    return wasQuick
-        ? "%s needs at least %d ms to answer a ping, but was quicker a few minutes ago. Its host or the network is overloaded: check their load"
-            .formatted(peer, roundTrip)
-        : advice(peer, roundTrip);
+    return latest.showDistance()
+        ? advice(peer, roundTrip)
+        : "%s needs at least %d ms to answer a ping, but was quicker a short while ago. Its host or the network is overloaded: check their load"
+            .formatted(peer, roundTrip);
   }
 
   private String advice(String peer, long roundTrip) {

@@ -6,6 +6,7 @@ import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -54,18 +55,33 @@ class DistanceTest {
     assertThat(near.mesh.problems()).isEmpty();
   }
 
-  /** A starved host answers some pings at once, and a distant one never does. */
   @Test
-  void aPeerCountsAsDistantOnlyAfterTenMinutesWithoutAQuickAnswer() {
+  void aLongLinkCountsAsDistanceOnceItHasLasted() {
     start(2, 500);
-
-    runWith(280);
+    cluster.network.weather((from, to, hello) -> List.of(Duration.ofMillis(140)));
+    cluster.time.runFor(Duration.ofSeconds(50));
     assertThat(near.mesh.problems().toString())
         .contains("n2 needs at least 280 ms", "overloaded")
         .doesNotContain("ping_interval");
 
-    cluster.time.runFor(Duration.ofMinutes(8));
+    cluster.time.runFor(Duration.ofSeconds(20));
     assertThat(near.mesh.problems().toString()).contains("memberlist.ping_interval: 1.2s");
+  }
+
+  /** A starved host delays each answer by another time, and distance delays all alike. */
+  @Test
+  void delaysThatVaryCountAsOverloadForTenMinutes() {
+    start(2, 500);
+    Random chance = new Random(1);
+    cluster.network.weather(
+        (from, to, hello) -> List.of(Duration.ofMillis(chance.nextInt(130, 400))));
+    cluster.time.runFor(Duration.ofMinutes(3));
+    assertThat(near.mesh.problems().toString())
+        .contains("overloaded")
+        .doesNotContain("ping_interval");
+
+    cluster.time.runFor(Duration.ofMinutes(8));
+    assertThat(near.mesh.problems().toString()).contains("memberlist.ping_interval: ");
   }
 
   @ParameterizedTest
