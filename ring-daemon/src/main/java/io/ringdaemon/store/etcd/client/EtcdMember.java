@@ -40,6 +40,7 @@ final class EtcdMember {
   private final EtcdAddress address;
   private volatile ManagedChannel channel;
   private boolean probing;
+  private boolean hasAnswered;
   private long reconnectedAt = System.nanoTime();
 
   EtcdMember(EtcdAddress address, ManagedChannel channel) {
@@ -49,6 +50,15 @@ final class EtcdMember {
 
   EtcdAddress address() {
     return address;
+  }
+
+  void onAnswer() {
+    hasAnswered = true;
+  }
+
+  /** Until then its cluster is unknown, and a write could change another one. */
+  boolean hasAnswered() {
+    return hasAnswered;
   }
 
   boolean isConnected() {

@@ -143,7 +143,10 @@ final class EtcdMembers implements ClientInterceptor {
       survey();
       checkSilence();
     }
-    if (!current.isConnected() || refusalOf(current).isPresent() || awaitsFirstChoice()) {
+    if (!current.isConnected()
+        || !current.hasAnswered()
+        || refusalOf(current).isPresent()
+        || awaitsFirstChoice()) {
       doubt();
     }
     if (search == null) {
@@ -168,6 +171,7 @@ final class EtcdMembers implements ClientInterceptor {
     if (endpoints.members().contains(member)) {
       trust.onAnswer(member.address().toString(), cluster, isConfirmed);
     }
+    member.onAnswer();
     hasAnswerWithoutId |= cluster == ClusterTrust.NONE;
     chooseFirstCluster(false);
     Optional<String> refusal = trust.refusal(cluster);
@@ -209,7 +213,10 @@ final class EtcdMembers implements ClientInterceptor {
       endpoints.lookUp(current);
     }
     if (search == null
-        && (hasChoice() || endpoints.awaitsLookup(current) || refusalOf(current).isPresent())) {
+        && (hasChoice()
+            || endpoints.awaitsLookup(current)
+            || refusalOf(current).isPresent()
+            || !current.hasAnswered())) {
       Search started = new Search();
       search = started;
       probe(current);

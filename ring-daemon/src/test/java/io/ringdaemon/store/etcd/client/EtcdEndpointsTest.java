@@ -84,13 +84,30 @@ class EtcdEndpointsTest {
     var trust = new ClusterTrust(new ClusterTrust.Ids(0xa, 0), System::nanoTime);
     try (EtcdServer stranger = etcd("stranger", "");
         var backend = new EtcdBackend(config("", Optional.empty(), stranger.endpoint()), trust)) {
-      assertThat(backend.read("key")).failsWithin(LIMIT);
       assertThat(failureOfWrite(backend))
           .contains(stranger.endpoint() + " is refused", "the store is the cluster a");
       assertThat(stranger.get("key")).isEmpty();
 
       assertThat(trust.accept(trust.successor().orElseThrow())).isTrue();
       assertThat(failureOfWrite(backend)).isEmpty();
+    }
+  }
+
+  @Test
+  void anEndpointThatReturnsAsAnotherClusterIsRefused() throws Exception {
+    var trust = new ClusterTrust();
+    try (EtcdServer etcd = etcd("store", "");
+        var backend = new EtcdBackend(config("", Optional.empty(), etcd.endpoint()), trust)) {
+      assertThat(failureOfWrite(backend)).isEmpty();
+      etcd.snapshot(folder.resolve("snapshot"));
+      etcd.restore(folder.resolve("snapshot"), "--initial-cluster-token=another");
+
+      RealClient.until(
+          "its ID is known",
+          () -> {
+            assertThat(backend.read("key")).failsWithin(LIMIT);
+            return trust.successor().isPresent();
+          });
     }
   }
 

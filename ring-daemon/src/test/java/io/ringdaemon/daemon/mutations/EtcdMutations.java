@@ -1,0 +1,174 @@
+package io.ringdaemon.daemon.mutations;
+
+import io.ringdaemon.gossip.sim.Mutation;
+import java.util.List;
+
+/** Faults in the guards around etcd, each with the test that must fail. */
+final class EtcdMutations {
+  private static final String MAIN = "ring-daemon/src/main/java/io/ringdaemon/";
+  private static final String CLIENT = MAIN + "store/etcd/client/";
+  private static final String TRUST = MAIN + "store/etcd/ClusterTrust.java";
+  private static final String TRUST_TEST = "store.etcd.ClusterTrustTest";
+  private static final String CLUSTERS_TEST = "daemon.runtime.EtcdClustersTest";
+
+  static final List<Mutation> ALL =
+      List.of(
+          new Mutation(
+              "etcd: the first ID is that of the first answer",
+              TRUST,
+              ".filter(most -> 2 * most.getValue() > voters)",
+              "",
+              TRUST_TEST),
+          new Mutation(
+              "etcd: a hanging endpoint delays the first ID for ever",
+              TRUST,
+              "allTried || hasWaited",
+              "allTried",
+              TRUST_TEST),
+          new Mutation(
+              "etcd: another ID is believed",
+              TRUST,
+              "cluster == NONE || cluster == ids.own",
+              "true",
+              TRUST_TEST),
+          new Mutation(
+              "etcd: an answer without an ID is refused",
+              TRUST,
+              "cluster == NONE || cluster == ids.own",
+              "cluster == ids.own",
+              TRUST_TEST),
+          new Mutation(
+              "etcd: a new ID is accepted at once",
+              TRUST,
+              "silence().compareTo(SILENCE) >= 0",
+              "true",
+              TRUST_TEST),
+          new Mutation(
+              "etcd: a renewal counts as a sign of life",
+              TRUST,
+              "if (isConfirmed) {",
+              "{",
+              TRUST_TEST),
+          new Mutation(
+              "etcd: a restart shortens the wait",
+              TRUST,
+              "Math.min(now - startedAt,",
+              "Math.max(now - startedAt,",
+              TRUST_TEST),
+          new Mutation(
+              "etcd: a new ID is accepted while the endpoints differ",
+              TRUST,
+              "answersByCluster().size() == 1",
+              "!clusters.isEmpty()",
+              TRUST_TEST),
+          new Mutation(
+              "etcd: the former cluster is no conflict",
+              TRUST,
+              "if (isInConflict()) {",
+              "if (false) {",
+              TRUST_TEST),
+          new Mutation(
+              "etcd: an old answer of the former cluster is a conflict",
+              TRUST,
+              "at - acceptedAt > 0 &&",
+              "",
+              TRUST_TEST),
+          new Mutation(
+              "etcd: a mistyped ID is accepted",
+              TRUST,
+              "!clusters.containsValue(cluster)",
+              "false",
+              TRUST_TEST),
+          new Mutation(
+              "etcd: the operator's choice between two clusters doesn't last",
+              TRUST,
+              "isRunning ? NONE : other",
+              "other",
+              TRUST_TEST),
+          new Mutation(
+              "etcd: a silent peer has agreed",
+              MAIN + "daemon/runtime/EtcdClusters.java",
+              "users.isEmpty() && silent.isEmpty()",
+              "users.isEmpty()",
+              CLUSTERS_TEST),
+          new Mutation(
+              "etcd: nobody asks about the former cluster",
+              MAIN + "daemon/runtime/EtcdClusters.java",
+              "ids.former() != ClusterTrust.NONE",
+              "false",
+              CLUSTERS_TEST),
+          new Mutation(
+              "etcd: a peer's answer isn't noted",
+              MAIN + "daemon/runtime/ClusterQuestions.java",
+              "it.onAnswerAtPeer(cluster, age)",
+              "it.ids()",
+              CLUSTERS_TEST),
+          new Mutation(
+              "etcd: saved peers aren't waited for",
+              MAIN + "daemon/runtime/ClusterQuestions.java",
+              "silenceOf(cluster).isEmpty() ?",
+              "false ?",
+              CLUSTERS_TEST),
+          new Mutation(
+              "etcd: saved IDs aren't read",
+              MAIN + "daemon/runtime/EtcdClusters.java",
+              "lines.contains(labelLine)",
+              "false",
+              "daemon.assembly.ReleasedTablesTest#theSavedIdOfEtcdStillKeepsAnotherClusterOut"),
+          new Mutation(
+              "etcd: a refused member gets requests",
+              CLIENT + "EtcdCall.java",
+              "if (refusal.isPresent()) {",
+              "if (false) {",
+              "store.etcd.client.EtcdEndpointsTest#theOnlyEndpointIsRefusedUntilItsIdIsAccepted"),
+          new Mutation(
+              "etcd: an unknown member gets the first request",
+              CLIENT + "EtcdMembers.java",
+              "|| !current.hasAnswered())) {",
+              ")) {",
+              "store.etcd.client.EtcdEndpointsTest#theOnlyEndpointIsRefusedUntilItsIdIsAccepted"),
+          new Mutation(
+              "etcd: the answer of another cluster is believed",
+              CLIENT + "EtcdCall.java",
+              ".map(why -> refused(member, why))",
+              ".map(why -> Status.OK)",
+              "store.etcd.client.EtcdEndpointsTest#anEndpointThatReturnsAsAnotherClusterIsRefused"),
+          new Mutation(
+              "etcd: a member with accounts is never identified",
+              CLIENT + "EtcdMember.java",
+              "new Identification(done).start(options);",
+              "done.accept(OptionalLong.of(ClusterTrust.NONE));",
+              "store.etcd.client.EtcdEndpointsTest#aMemberOfAnotherClusterIsNamedAndGetsNoWrite"),
+          new Mutation(
+              "etcd: a watch stays at a member that hangs",
+              CLIENT + "EtcdMembers.java",
+              "left <= 0 && hasChoice()",
+              "false",
+              "store.etcd.client.EtcdMembersTest#aWatchOfAHangingMemberEndsAlthoughNoRequestIsSent"),
+          new Mutation(
+              "etcd: a renewal of another term extends the lock",
+              CLIENT + "EtcdLock.java",
+              "renewalTerm != 0 &&",
+              "false &&",
+              "store.etcd.client.EtcdLeaseTest"),
+          new Mutation(
+              "etcd: a lease counts from its answer",
+              CLIENT + "EtcdLock.java",
+              "extendFrom(renewedAt);",
+              "extendFrom(world.nanoTime());",
+              "store.etcd.client.EtcdLeaseTest"),
+          new Mutation(
+              "etcd: a lower revision is no restore",
+              MAIN + "store/Checkpoint.java",
+              "keyRevision < revision",
+              "false",
+              "store.CheckpointTest"),
+          new Mutation(
+              "etcd: an older entry is no restore",
+              MAIN + "store/Checkpoint.java",
+              "return known != null",
+              "return known != null && timestamp < 0",
+              "store.CheckpointTest"));
+
+  private EtcdMutations() {}
+}
