@@ -1,11 +1,10 @@
 package io.ringdaemon;
 
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Predicate;
 
 /** Repeats a request after a refusal that the test names, and reports each repeat of any test. */
 public final class Repeats {
@@ -16,32 +15,29 @@ public final class Repeats {
   private Repeats() {}
 
   /**
-   * Asks until the answer is no longer that refusal, and returns it. The caller must check it: it
-   * can be any other error.
+   * Asks until the answer is no refusal, and returns it. The caller must check it: it can be any
+   * other error.
    *
-   * @param refusal a regular expression that is searched for in the answer's text
+   * @param isRefusal decides by a status, a header or another field. The words of messages may
+   *     change, and are no interface
    */
-  public static <T> T whileRefused(String refusal, Callable<T> request, Function<T, String> text)
-      throws Exception {
-    Pattern pattern = Pattern.compile(refusal);
+  public static <T> T whileRefused(Callable<T> request, Predicate<T> isRefusal) throws Exception {
     long began = System.nanoTime();
     while (true) {
       T answer = request.call();
-      Matcher found = pattern.matcher(text.apply(answer));
-      if (!found.find()) {
+      if (!isRefusal.test(answer)) {
         return answer;
       }
+      String text =
+          answer instanceof HttpResponse<?> http
+              ? http + " " + http.body()
+              : String.valueOf(answer);
       if (System.nanoTime() - began > MAX_WAIT.toNanos()) {
-        throw new AssertionError("still refused after " + MAX_WAIT + ": " + text.apply(answer));
+        throw new AssertionError("still refused after " + MAX_WAIT + ": " + text);
       }
-      report("refused with \"" + found.group() + "\"");
+      report("refused with " + text);
       TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
     }
-  }
-
-  /** The same for an answer whose {@code toString} has its text. */
-  public static <T> T whileRefused(String refusal, Callable<T> request) throws Exception {
-    return whileRefused(refusal, request, String::valueOf);
   }
 
   /** Notes that the calling test repeats something. A green run of CI prints all such notes. */

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 class RepeatsTest {
   @Test
   void onlyTheNamedRefusalIsRepeated() throws Exception {
-    var answers = List.of("500 No cluster leader", "500 Something went wrong", "200").iterator();
+    var statuses = List.of(503, 500, 200).iterator();
 
-    assertThat(Repeats.whileRefused("No cluster leader", answers::next)).contains("went wrong");
+    assertThat(Repeats.whileRefused(statuses::next, status -> status == 503)).isEqualTo(500);
   }
 }

@@ -230,8 +230,16 @@ final class LockQueries {
                 late -> {
                   throw Failures.unwrapped(late) instanceof HttpProblem refusal
                       ? refusal
-                      : new HttpProblem(500, LockKeeper.NO_LEADER);
+                      : undecided(LockKeeper.NO_LEADER);
                 });
+  }
+
+  /**
+   * No leader has answered. Consul reports that with status 500, like any other error, so the
+   * header marks it.
+   */
+  static HttpProblem undecided(String why) {
+    return new HttpProblem(500, why).withHeader("Retry-After", "1");
   }
 
   /** What was read from the leader is shown from here, so all of it must have arrived. */
@@ -395,13 +403,12 @@ final class LockQueries {
             failure ->
                 CompletableFuture.failedFuture(
                     Failures.unwrapped(failure) instanceof UnknownOutcomeException
-                        ? new HttpProblem(500, Failures.message(failure))
+                        ? undecided(Failures.message(failure))
                         : failure))
         .thenApply(
             result -> {
               if (result.outcome() != Result.Outcome.DONE) {
-                throw new HttpProblem(
-                    500,
+                throw undecided(
                     result.why().equals(CommandProtocol.NO_LEADER)
                         ? LockKeeper.NO_LEADER
                         : result.why());

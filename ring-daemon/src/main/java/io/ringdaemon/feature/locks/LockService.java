@@ -7,7 +7,6 @@ import io.ringdaemon.lock.LockKeeper;
 import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockView;
 import io.ringdaemon.web.Finding;
-import io.ringdaemon.web.http.HttpProblem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +38,7 @@ interface LockService extends SnapshotSource {
   default CompletionStage<LockView> confirmedView() {
     return storeReads()
         .map(StoreReads::current)
-        .orElseThrow(() -> new HttpProblem(500, LockKeeper.NO_LEADER));
+        .orElseThrow(() -> LockQueries.undecided(LockKeeper.NO_LEADER));
   }
 
   /** False while an older release leads, which doesn't know {@link LockCommand.ReadSessions}. */

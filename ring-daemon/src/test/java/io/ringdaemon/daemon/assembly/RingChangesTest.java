@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.assembly;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.ringdaemon.Repeats;
 import io.ringdaemon.Safety;
@@ -42,10 +43,6 @@ class RingChangesTest {
   private static final String JOB = "/api/v1/jobs/backup/begin?every=24h&wait=1m";
   private static final String DEFAULT = "default: {tokens_observe_period: 0s}";
   private static final String CACHE = "cache: {tokens_observe_period: 0s}";
-
-  /** The last two are said until a host has met its peer, and until that has yielded. */
-  private static final String STARTING =
-      Requests.UNDECIDED + "|shows other daemons|there are none yet, and it would create them";
 
   @TempDir Path folder;
   private final List<Host> hosts = new ArrayList<>();
@@ -93,23 +90,33 @@ class RingChangesTest {
     }
 
     /** The status, a space, and the body. */
-    String ask(String method, String path, String body) throws Exception {
+    private HttpResponse<String> send(String method, String path, String body) throws Exception {
       URI uri = URI.create("http://" + Objects.requireNonNull(daemon).httpAddress() + path);
-      HttpResponse<String> response =
-          HTTP.send(
-              HttpRequest.newBuilder(uri)
-                  .timeout(Duration.ofMinutes(2))
-                  .header("Content-Type", "application/json")
-                  .method(method, HttpRequest.BodyPublishers.ofString(body))
-                  .build(),
-              HttpResponse.BodyHandlers.ofString());
+      return HTTP.send(
+          HttpRequest.newBuilder(uri)
+              .timeout(Duration.ofMinutes(2))
+              .header("Content-Type", "application/json")
+              .method(method, HttpRequest.BodyPublishers.ofString(body))
+              .build(),
+          HttpResponse.BodyHandlers.ofString());
+    }
+
+    String ask(String method, String path, String body) throws Exception {
+      return text(send(method, path, body));
+    }
+
+    private static String text(HttpResponse<String> response) {
       return response.statusCode() + " " + response.body();
     }
 
     /** Repeats a request while the cluster starts or elects. */
     String decided(String method, String path, String body) throws Exception {
-      return Repeats.whileRefused(
-          STARTING, () -> ask(method, path, body), answer -> answer.startsWith("5") ? answer : "");
+      return text(Repeats.whileRefused(() -> send(method, path, body), Requests::isUndecided));
+    }
+
+    boolean hasLeader(String ring) {
+      return assertDoesNotThrow(() -> ask("GET", "/api/v1/rings/" + ring + "/leader", ""))
+          .matches("(?s).*\"leaderId\":\"[^\"].*");
     }
 
     String health() throws Exception {
@@ -195,8 +202,8 @@ class RingChangesTest {
     // The API wants the request again while the change is under way.
     assertThat(
             Repeats.whileRefused(
-                "\"waiting\"|\"a leader needs",
-                () -> second.decided("POST", "/api/v1/rings/cache/voters", change)))
+                () -> second.decided("POST", "/api/v1/rings/cache/voters", change),
+                it -> it.contains("\"waiting\"") || !second.hasLeader("cache")))
         .contains("\"done\"");
   }
 

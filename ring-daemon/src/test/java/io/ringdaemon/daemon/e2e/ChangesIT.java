@@ -263,12 +263,11 @@ class ChangesIT {
     AtomicReference<String> leader = new AtomicReference<>();
     HttpResponse<String> answer =
         Repeats.whileRefused(
-            Requests.UNDECIDED + "|has no leader at the moment",
             () -> {
               leader.set(cluster.leader().name);
               return through.ask(request).orElseThrow();
             },
-            HttpResponse::body);
+            Requests::isUndecided);
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
     assertThat(answer.body()).contains("\"resignedId\":\"" + leader.get() + "\"");
     return DaemonProcess.JSON.readTree(answer.body()).path("epoch").asLong();

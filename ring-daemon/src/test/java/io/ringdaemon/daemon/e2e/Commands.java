@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.ringdaemon.FreePorts;
-import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
@@ -40,7 +39,7 @@ final class Commands {
 
   /** Runs a line that must succeed, again only while no leader decides. */
   static String change(DaemonProcess node, String line) throws Exception {
-    String result = Repeats.whileRefused(Requests.UNDECIDED, () -> run(node, line));
+    String result = Requests.run(node, () -> run(node, line));
     assertThat(result).as(() -> line + "\n" + node.tail()).startsWith("0 ");
     return result;
   }

@@ -3,7 +3,6 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.Hosts;
 import io.ringdaemon.daemon.harness.Requests;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * a fourth. As in a cluster that is in use, there are an application's ring, a pool and a job.
  */
 @Tag("slow")
+@Tag("alone")
 class DocumentedCommandsIT {
   private static final Path ROOT = Path.of(System.getProperty("project.root"));
   private static final int FOURTH = 4;
@@ -281,7 +281,8 @@ class DocumentedCommandsIT {
 
   /** Runs a command on the first host. */
   private void succeeds(Hosts hosts, String command) throws Exception {
-    assertThat(Repeats.whileRefused(Requests.UNDECIDED, () -> result(hosts, command)))
+    String metrics = "curl -sf http://127.0.0.1:7980/metrics || true";
+    assertThat(Requests.run(() -> hosts.ask(1, "sh", "-c", metrics), () -> result(hosts, command)))
         .as(command)
         .startsWith("0 ")
         .doesNotContainPattern(ERROR);

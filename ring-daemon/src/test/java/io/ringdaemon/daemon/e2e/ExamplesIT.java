@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.Processes;
-import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.Hosts;
 import io.ringdaemon.daemon.harness.Requests;
@@ -343,9 +342,9 @@ class ExamplesIT {
         .untilAsserted(assertion);
   }
 
-  /** With -f, curl shows only the status of a refusal. */
   private static String decided(int host, String line) throws Exception {
-    return Repeats.whileRefused(Requests.UNDECIDED + "|returned error: 503", () -> run(host, line));
+    String metrics = "curl -sf http://127.0.0.1:7980/metrics || true";
+    return Requests.run(() -> hosts.ask(host, "sh", "-c", metrics), () -> run(host, line));
   }
 
   private static void succeeds(int host, String line) throws Exception {

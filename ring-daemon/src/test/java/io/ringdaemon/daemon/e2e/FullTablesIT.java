@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Repeats;
 import io.ringdaemon.Sample;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
@@ -9,6 +10,7 @@ import io.ringdaemon.daemon.harness.Requests;
 import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.pool.PoolCodec;
 import java.io.IOException;
+import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +25,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -102,7 +105,7 @@ class FullTablesIT {
       awaitEverything(wiped);
       awaitEverything(newcomer);
       for (Table table : tables) {
-        assertThat(remove(table, newcomer).statusCode()).as("%s", table).isBetween(200, 204);
+        assertThat(remove(table, newcomer)).as("%s", table).isTrue();
       }
     }
   }
@@ -266,7 +269,7 @@ class FullTablesIT {
   }
 
   /** A full table refuses no removal. */
-  private HttpResponse<String> remove(Table table, DaemonProcess node) throws Exception {
+  private boolean remove(Table table, DaemonProcess node) throws Exception {
     String path =
         switch (table) {
           case POOLS -> "/api/v1/pools/site-10000-0";
@@ -274,7 +277,18 @@ class FullTablesIT {
           case JOBS -> "/api/v1/jobs/%0128d".formatted(0);
           case LOCKS -> "/v1/kv/key-0";
         };
-    return decided(node, "DELETE", path, "");
+    AtomicInteger attempts = new AtomicInteger();
+    var request = node.to(path).DELETE().timeout(Duration.ofMinutes(3)).build();
+    int status =
+        Repeats.whileRefused(
+                () -> {
+                  attempts.incrementAndGet();
+                  return HttpClient.newHttpClient()
+                      .send(request, HttpResponse.BodyHandlers.ofString());
+                },
+                Requests::isUndecided)
+            .statusCode();
+    return status < 300 || (status == 404 && attempts.get() > 1); // an unanswered one has done it
   }
 
   /** Six such lists of 10,000 items come close to the limits of both items and bytes. */

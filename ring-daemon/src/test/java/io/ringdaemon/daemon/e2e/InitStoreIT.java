@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.Processes;
-import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.harness.DaemonLog;
 import io.ringdaemon.daemon.harness.DaemonProcess;
@@ -13,9 +12,7 @@ import io.ringdaemon.store.TestCertificate;
 import io.ringdaemon.store.etcd.EtcdServer;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -97,15 +94,10 @@ class InitStoreIT {
 
   private String put(int host, String path) throws Exception {
     String token = Files.readString(dir(host).resolve("worker.token")).strip();
-    HttpRequest request =
+    var request =
         HttpRequest.newBuilder(URI.create(url(host) + path))
-            .header("Authorization", "Bearer " + token)
-            .timeout(Duration.ofMinutes(1))
-            .PUT(HttpRequest.BodyPublishers.noBody())
-            .build();
-    HttpClient http = HttpClient.newHttpClient();
-    return Repeats.whileRefused(
-        Requests.NO_LEADER, () -> http.send(request, HttpResponse.BodyHandlers.ofString()).body());
+            .header("Authorization", "Bearer " + token);
+    return Requests.send(request, "PUT", "").body();
   }
 
   private String acquireLock(int host) throws Exception {

@@ -65,7 +65,8 @@ class JoinThroughStoreIT {
 
   /** The first answer after the daemon has started. */
   private static String decided(DaemonProcess node, String incarnation) throws Exception {
-    return Repeats.whileRefused("^503 .*/problems/starting", () -> register(node, incarnation));
+    return Repeats.whileRefused(
+        () -> register(node, incarnation), it -> it.matches("(?s)503 .*\"/problems/starting\".*"));
   }
 
   private static String health(DaemonProcess node) throws Exception {

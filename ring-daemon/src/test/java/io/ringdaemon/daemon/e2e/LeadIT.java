@@ -2,7 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.Repeats;
+import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -257,16 +257,12 @@ class LeadIT {
   }
 
   @Test
-  void signalsAndTheExitCodeComeThrough() throws Exception {
-    // If a busy host lets the lease lapse, lead says so, and its TERM can come before our INT.
-    String lapse = "Stopping the command|The command was stopped";
-    assertThat(Repeats.whileRefused(lapse, this::interruptLead)).startsWith("42 ");
-    assertThat(stamps().stream().map(Stamp::what).filter(what -> !what.equals("USR1")))
-        .endsWith("INT");
+  void signalsAndTheExitCodeComeThrough() {
+    // After a stall of 1.2 s, lead stops its command, and its TERM can come before our INT.
+    Stalls.repeatIfStalled(Duration.ofSeconds(1), this::interruptLead);
   }
 
-  /** Sends USR1 and INT to a new {@code lead}. Returns its exit code, a space, and its output. */
-  private String interruptLead() throws Exception {
+  private void interruptLead() throws Exception {
     Path log = folder.resolve("lead.log");
     Files.deleteIfExists(log);
     Files.deleteIfExists(folder.resolve("journal"));
@@ -286,7 +282,9 @@ class LeadIT {
         });
     signal("INT", lead.pid());
     assertThat(lead.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    return lead.exitValue() + " " + Files.readString(log);
+    assertThat(lead.exitValue()).as(Files.readString(log)).isEqualTo(42);
+    assertThat(stamps().stream().map(Stamp::what).filter(what -> !what.equals("USR1")))
+        .endsWith("INT");
   }
 
   @Test

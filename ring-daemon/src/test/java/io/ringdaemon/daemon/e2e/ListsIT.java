@@ -3,7 +3,6 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
-import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
@@ -30,13 +29,12 @@ class ListsIT {
 
   /** Waits for a leader, because a daemon that has stood still stops leading for a moment. */
   private String run(String line) throws Exception {
-    return Repeats.whileRefused(Requests.NO_LEADER, () -> programs.run(node, line));
+    return Requests.run(node, () -> programs.run(node, line));
   }
 
   /** The same without a shell. */
   private String pool(String options) throws Exception {
-    return Repeats.whileRefused(
-        Requests.NO_LEADER, () -> Commands.run(node, "pool cameras " + options));
+    return Requests.run(node, () -> Commands.run(node, "pool cameras " + options));
   }
 
   private String onTerminal(String reply, String line) throws Exception {

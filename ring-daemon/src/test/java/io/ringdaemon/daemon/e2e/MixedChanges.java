@@ -128,7 +128,7 @@ final class MixedChanges implements AutoCloseable {
 
   private static JsonNode ask(DaemonProcess node, String method, String path, String body)
       throws Exception {
-    return Requests.succeed(node.to(path), method, body);
+    return Requests.succeedAtAnyRelease(node.to(path), method, body);
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.harness.Requests;
@@ -79,8 +78,7 @@ final class MixedPools implements AutoCloseable {
 
   private void create(String arguments) throws Exception {
     String line = "'%s' pool %s".formatted(released, arguments);
-    assertThat(
-            Repeats.whileRefused(Requests.NO_LEADER, () -> programs.run(cluster.node("one"), line)))
+    assertThat(Requests.run(cluster.node("one"), () -> programs.run(cluster.node("one"), line)))
         .startsWith("0 ");
   }
 
@@ -100,7 +98,7 @@ final class MixedPools implements AutoCloseable {
     DaemonProcess node = cluster.node("three");
     String body = "{\"incarnation\": \"1\", \"seen\": %d, \"lease\": \"10m\"}".formatted(seen);
     String path = "/api/v1/elections/billing/candidates/test?wait=0s";
-    JsonNode answer = Requests.succeed(node.to(path), "POST", body);
+    JsonNode answer = Requests.succeedAtAnyRelease(node.to(path), "POST", body);
     seen = answer.path("version").asLong(seen);
     return answer.at("/hold/leader").asLong(0);
   }

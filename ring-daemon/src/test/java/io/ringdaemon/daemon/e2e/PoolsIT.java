@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.FreePorts;
-import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
@@ -62,8 +61,7 @@ class PoolsIT {
           .contains("There is no pool cameras")
           .doesNotContain("Exception");
       String list = "(seq 11; echo '$(touch faults); *') | ring-daemon pool cameras --items=-";
-      assertThat(Repeats.whileRefused(Requests.NO_LEADER, () -> programs.run(one, list)))
-          .startsWith("0 ");
+      assertThat(Requests.run(one, () -> programs.run(one, list))).startsWith("0 ");
 
       List<Process> workers = new ArrayList<>();
       for (int i = 0; i < 3; i++) {

@@ -25,6 +25,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Follows docs/problems.md with real daemons. */
 @Tag("slow")
+@Tag("alone")
 class ProblemHooksIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
@@ -58,7 +59,9 @@ class ProblemHooksIT {
       cluster.nodes.forEach(node -> node.signal("HUP"));
       DaemonProcess victim = cluster.leader();
       DaemonProcess other = cluster.others(victim).get(0);
-      cluster.until(LIMIT, "the hook is reloaded", () -> other.page("/config").contains(url));
+      for (DaemonProcess node : cluster.nodes) {
+        cluster.until(LIMIT, "the hook is reloaded", () -> node.page("/config").contains(url));
+      }
       victim.kill();
 
       cluster.until(LIMIT, "a message arrives", () -> !events.isEmpty());

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.FreePorts;
-import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
@@ -195,8 +194,7 @@ class QuickFailoverIT {
     String line =
         "curl -sS --fail-with-body --oauth2-bearer \"$(cat host/worker.token)\" -H 'Content-Type: application/json' -d '{\"items\":%s}' \"$RING_DAEMON_URL/api/v1/pools/%s\""
             .formatted(items, name);
-    assertThat(Repeats.whileRefused(Requests.NO_LEADER, () -> programs.run(node, line)))
-        .startsWith("0 ");
+    assertThat(Requests.run(node, () -> programs.run(node, line))).startsWith("0 ");
   }
 
   private static Process work(String id, String options) throws IOException {

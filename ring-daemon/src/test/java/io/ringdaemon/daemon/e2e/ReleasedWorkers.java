@@ -2,7 +2,6 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.harness.Requests;
@@ -142,8 +141,7 @@ final class ReleasedWorkers implements AutoCloseable {
   void start(Path checkout, boolean hasElections) throws Exception {
     Path nodeClient = checkout.resolve("clients/node");
     String create = "ring-daemon pool clients --count=" + (Files.exists(nodeClient) ? 4 : 3);
-    assertThat(Repeats.whileRefused(Requests.NO_LEADER, () -> programs.run(node, create)))
-        .startsWith("0 ");
+    assertThat(Requests.run(node, () -> programs.run(node, create))).startsWith("0 ");
     Files.writeString(folder.resolve("Work.java"), JAVA.formatted(hasElections ? JAVA_LEADS : ""));
     Files.writeString(
         folder.resolve("work.py"), PYTHON.formatted(hasElections ? PYTHON_LEADS : ""));

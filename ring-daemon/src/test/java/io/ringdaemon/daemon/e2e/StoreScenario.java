@@ -6,7 +6,6 @@ import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
-import io.ringdaemon.daemon.harness.Requests;
 import io.ringdaemon.gossip.wire.SnappyBlock;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingCodec;
@@ -108,8 +107,7 @@ abstract class StoreScenario {
         });
     assertThat(others.get(0).epoch()).isGreaterThan(epoch);
     var forgotten =
-        Repeats.whileRefused(
-            Requests.UNANSWERED, () -> others.get(1).forget(old.name), it -> it.body());
+        Repeats.whileRefused(() -> others.get(1).forget(old.name), it -> it.statusCode() == 504);
     assertThat(forgotten.statusCode()).isIn(302, 404); // 404: the unanswered request has done it
 
     for (DaemonProcess node : others) {

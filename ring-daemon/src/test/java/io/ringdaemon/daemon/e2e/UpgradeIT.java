@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.Repeats;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -320,10 +322,14 @@ class UpgradeIT {
                 LIMIT,
                 body + " is decided",
                 () ->
-                    Requests.succeed(node.to("/api/v1/rings/default/voters"), "POST", body)
+                    Requests.succeedAtAnyRelease(
+                            node.to("/api/v1/rings/default/voters"), "POST", body)
                         .toString(),
                 answer -> !answer.contains("\"waiting\""));
-    assertThat(Repeats.whileRefused("\"a leader ", change)).contains(expected);
+    // Without a leader, a change of voters is refused.
+    Predicate<String> metNoLeader =
+        it -> !it.contains(expected) && assertDoesNotThrow(node::leader).isEmpty();
+    assertThat(Repeats.whileRefused(change, metNoLeader)).contains(expected);
   }
 
   /** The first {@code upgraded} hosts run the present code. */
@@ -487,7 +493,8 @@ class UpgradeIT {
   private static JsonNode operate(DaemonProcess node, String method, String path, String body)
       throws Exception {
     String token = Files.readString(node.dataDir.resolve("operator.token")).strip();
-    return Requests.succeed(node.to(path).header("Authorization", "Bearer " + token), method, body);
+    return Requests.succeedAtAnyRelease(
+        node.to(path).header("Authorization", "Bearer " + token), method, body);
   }
 
   private void snapshot(DaemonProcess node, String action) throws Exception {
@@ -594,7 +601,7 @@ class UpgradeIT {
   }
 
   private static JsonNode put(Cluster cluster, String path, String body) throws Exception {
-    return Requests.succeed(cluster.node("one").to(path), "PUT", body);
+    return Requests.succeedAtAnyRelease(cluster.node("one").to(path), "PUT", body);
   }
 
   /** All that must survive, as {@code node} shows it. */
@@ -645,7 +652,7 @@ class UpgradeIT {
         if (command.getKey().matches("status|leader .*")) {
           cluster.await(LIMIT, line, result, it -> it.startsWith(code));
         } else {
-          assertThat(Repeats.whileRefused(Requests.NO_LEADER, result)).as(line).startsWith(code);
+          assertThat(Requests.run(cluster.node("one"), result)).as(line).startsWith(code);
         }
       }
     }

@@ -1,8 +1,10 @@
 package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -11,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code voters} on a cluster that {@code init} made, with a service, a pool and an application.
  */
 @Tag("slow")
+@Tag("alone")
 class VotersIT {
   private static final Duration SOON = Duration.ofMinutes(2);
   private static final int HOSTS = 4;
@@ -45,10 +49,7 @@ class VotersIT {
 
       String first =
           "voters default --add=%s --add=%s --add=%s".formatted(address(0), address(1), address(2));
-      // Starting so many programs can stall the daemons, which they report for half a minute.
-      String healthy =
-          cluster.await(SOON, "no warning", () -> run(1, "status"), it -> it.startsWith("0 "));
-      assertThat(healthy).contains("has no voters", first);
+      assertThat(statusWithoutStalls()).startsWith("0 ").contains("has no voters", first);
       assertThat(run(1, first + file(1))).startsWith("0 ").contains("Wrote the voters");
       awaitVoters(0, 1, 2);
       assertThat(cluster.nodes.get(0).json("/api/v1/pools/cameras").path("strength").asString())
@@ -81,6 +82,21 @@ class VotersIT {
       awaitVoters(0);
       changePool("--add=yard");
     }
+  }
+
+  /**
+   * Starting many programs can stall the daemons. They measure that, and report it for half a
+   * minute. No other warning is waited for.
+   */
+  private String statusWithoutStalls() throws Exception {
+    DaemonProcess node = cluster.nodes.get(1);
+    Predicate<String> isStalling =
+        status ->
+            !status.startsWith("0 ")
+                && assertDoesNotThrow(() -> node.json("/api/v1/health"))
+                    .findValuesAsString("code")
+                    .contains("host_stalling");
+    return Repeats.whileRefused(() -> run(1, "status"), isStalling);
   }
 
   /** The consequences of a dead host are the only nested list of the overview. */

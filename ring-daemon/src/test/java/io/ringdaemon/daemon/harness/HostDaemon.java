@@ -78,10 +78,12 @@ public final class HostDaemon implements AutoCloseable {
   /** Makes an instance read-only or not, through this one. */
   public void readOnly(String id, boolean on) throws Exception {
     String put =
-        "curl -sS --noproxy '*' --max-time 60 -X PUT -d %s %s/instances/%s/read-only"
+        "curl -sS --noproxy '*' --max-time 60 -w %%{http_code} -X PUT -d %s %s/instances/%s/read-only"
             .formatted(on, API, id);
-    assertThat(Repeats.whileRefused(Requests.UNDECIDED, () -> hosts.ask(host, "sh", "-c", put)))
-        .isEmpty();
+    String answer =
+        Repeats.whileRefused(
+            () -> hosts.ask(host, "sh", "-c", put), it -> it.matches("(?s).*50[34]"));
+    assertThat(answer).isEqualTo("204");
   }
 
   public String leader() throws InterruptedException {

@@ -7,66 +7,139 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
-/** Requests that are repeated only after the refusals named here, in the words of all releases. */
+/**
+ * Requests and commands that are repeated only while the cluster can't decide, because its daemons
+ * start or elect a leader.
+ */
 public final class Requests {
-  /** An election is under way, or the leader is silent. */
-  public static final String NO_LEADER =
-      String.join(
-          "|",
-          "nobody leads now",
-          "nobody answered in time",
-          "No cluster leader",
-          "leadership lost",
-          "the leader changed before the result was stored",
-          "the leader's votes are overdue",
-          "The voters haven't confirmed the leader");
+  /** Of status 503. Other types, such as that of overload, mean something else. */
+  private static final Set<String> UNDECIDED_TYPES = Set.of("about:blank", "/problems/starting");
 
-  /** The change may have been made, so it must do no harm to make it twice. */
-  public static final String UNANSWERED =
-      "the change may or may not be made|isn't visible on this node yet";
-
-  /** What a change meets in a cluster whose daemons start, fail or stand still. */
-  public static final String UNDECIDED =
-      String.join(
-          "|",
-          NO_LEADER,
-          UNANSWERED,
-          "this daemon is starting",
-          "hasn't found its cluster",
-          "can't tell yet whether the ring",
-          "is starting them in the ring",
-          "The voter \\S+ doesn't answer about",
-          "grants nothing until the store of the ring");
+  /**
+   * The counters of the answers that {@link #isUndecided} would accept, as far as their labels show
+   * it.
+   */
+  private static final Pattern UNDECIDED_COUNTER =
+      Pattern.compile(
+          "(?m)^ring_daemon_http_requests_total\\{route=\"(?:/api/.*status=\"50[34]|/v1/.*status=\"500)\"} (\\S+)$");
 
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   private Requests() {}
 
-  /** Returns the first answer that isn't {@link #UNDECIDED}, whatever its status. */
+  /** With status 504 the change may have been made, so it must do no harm to make it twice. */
+  public static boolean isUndecided(HttpResponse<String> answer) {
+    return switch (answer.statusCode()) {
+      case 409 -> typeOf(answer).equals("/problems/no-leader");
+      case 500 -> answer.headers().firstValue("Retry-After").isPresent(); // Consul's API
+      case 503 -> UNDECIDED_TYPES.contains(typeOf(answer));
+      case 504 -> true;
+      default -> false;
+    };
+  }
+
+  private static String typeOf(HttpResponse<String> answer) {
+    boolean isProblem =
+        answer.headers().firstValue("Content-Type").orElse("").contains("problem+json");
+    return isProblem
+        ? DaemonProcess.JSON.readTree(answer.body()).path("type").asString()
+        : "about:blank";
+  }
+
+  /** Returns the first answer that {@linkplain #isUndecided is decided}, whatever its status. */
   public static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
+    return sendWhile(request, Requests::isUndecided);
+  }
+
+  private static HttpResponse<String> sendWhile(
+      HttpRequest.Builder request, Predicate<HttpResponse<String>> isRefusal) throws Exception {
     HttpRequest patient = request.timeout(Duration.ofMinutes(3)).build();
     return Repeats.whileRefused(
-        UNDECIDED,
-        () -> HTTP.send(patient, HttpResponse.BodyHandlers.ofString()),
-        answer -> answer.statusCode() < 400 ? "" : answer.body());
+        () -> HTTP.send(patient, HttpResponse.BodyHandlers.ofString()), isRefusal);
   }
 
   public static HttpResponse<String> send(HttpRequest.Builder to, String method, String body)
       throws Exception {
-    return send(
-        to.header("Accept", "application/json")
-            .header("Content-Type", "application/json")
-            .method(method, HttpRequest.BodyPublishers.ofString(body)));
+    return send(json(to, method, body));
   }
 
-  /** The same for a request that must succeed. */
+  private static HttpRequest.Builder json(HttpRequest.Builder to, String method, String body) {
+    return to.header("Accept", "application/json")
+        .header("Content-Type", "application/json")
+        .method(method, HttpRequest.BodyPublishers.ofString(body));
+  }
+
+  /** Sends a request that must succeed, and returns its answer. */
   public static JsonNode succeed(HttpRequest.Builder to, String method, String body)
       throws Exception {
-    HttpResponse<String> response = send(to, method, body);
+    return bodyOf(send(to, method, body));
+  }
+
+  /**
+   * For a daemon that may be an older release, whose Consul API marks a missing leader only by
+   * status 500.
+   */
+  public static JsonNode succeedAtAnyRelease(HttpRequest.Builder to, String method, String body)
+      throws Exception {
+    return bodyOf(
+        sendWhile(
+            json(to, method, body),
+            it ->
+                isUndecided(it)
+                    || (it.statusCode() == 500 && it.uri().getPath().startsWith("/v1/"))));
+  }
+
+  private static JsonNode bodyOf(HttpResponse<String> response) {
     assertThat(response.statusCode()).as("%s: %s", response, response.body()).isLessThan(300);
     return DaemonProcess.JSON.readTree(response.body());
+  }
+
+  /** Runs a command that asks {@code node}: see {@link #run(Callable, Callable)}. */
+  public static String run(DaemonProcess node, Callable<String> command) throws Exception {
+    return run(
+        () ->
+            node.ask(node.to("/metrics"))
+                .filter(it -> it.statusCode() == 200)
+                .map(HttpResponse::body)
+                .orElse(""),
+        command);
+  }
+
+  /**
+   * Runs a command, and repeats it if it has failed while its daemon was starting or has counted an
+   * undecided answer. An exit code doesn't show the cause of a failure, but the daemon's counters
+   * do.
+   *
+   * @param metrics of that daemon; empty while it doesn't answer
+   * @param command returns its exit code, a space, and its output
+   */
+  public static String run(Callable<String> metrics, Callable<String> command) throws Exception {
+    record Attempt(String result, boolean isUndecided) {}
+    return Repeats.whileRefused(
+            () -> {
+              String before = metrics.call();
+              String result = command.call();
+              return new Attempt(
+                  result,
+                  !result.startsWith("0 ")
+                      && (before.isEmpty() || undecided(metrics.call()) > undecided(before)));
+            },
+            Attempt::isUndecided)
+        .result();
+  }
+
+  static double undecided(String metrics) {
+    return UNDECIDED_COUNTER
+        .matcher(metrics)
+        .results()
+        .mapToDouble(it -> Double.parseDouble(it.group(1)))
+        .sum();
   }
 }

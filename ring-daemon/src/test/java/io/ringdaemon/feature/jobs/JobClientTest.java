@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.FakeDaemon;
 import io.ringdaemon.daemon.console.ManualTicker;
 import io.ringdaemon.daemon.work.Renewal;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class JobClientTest {
@@ -24,7 +26,8 @@ class JobClientTest {
           });
       JobClient job = new JobClient(daemon.client(ticker), "scheduler", "");
 
-      var lease = (Renewal.Granted) Repeats.whileRefused("No answer from", () -> renew(job));
+      var lease =
+          (Renewal.Granted) Repeats.whileRefused(() -> renew(job), Optional::isEmpty).orElseThrow();
 
       assertThat(lease.asked().age()).isGreaterThanOrEqualTo(Duration.ofSeconds(14));
       assertThat(lease.overdue()).isTrue();
@@ -32,12 +35,13 @@ class JobClientTest {
     }
   }
 
-  /** The request times out after 0.6 s of real time. */
-  private static Renewal renew(JobClient job) {
+  /** Empty if the request has timed out, which it does after 0.6 s of real time. */
+  private static Optional<Renewal> renew(JobClient job) {
     try {
-      return job.renew();
+      return Optional.of(job.renew());
     } catch (CommandFailure failure) {
-      return new Renewal.Refused(failure.toString());
+      assertThat(failure.exitCode()).as("%s", failure).isEqualTo(ExitCode.UNREACHABLE);
+      return Optional.empty();
     }
   }
 }

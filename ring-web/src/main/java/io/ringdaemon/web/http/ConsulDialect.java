@@ -30,7 +30,8 @@ public final class ConsulDialect implements ErrorPage {
       case 404 -> Response.text(404, "Invalid URL path: not a recognized HTTP API endpoint");
       case 405 ->
           Response.text(405, "method " + request.method() + " not allowed").with(problem.headers());
-      case 504 -> Response.text(500, "rpc error making call: " + problem.detail());
+      case 504 ->
+          Response.text(500, "rpc error making call: " + problem.detail()).with("Retry-After", "1");
       default -> Response.text(problem.status(), problem.detail()).with(problem.headers());
     };
   }

@@ -1,0 +1,34 @@
+package io.ringdaemon.daemon.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RequestsTest {
+  private static final String COUNTER =
+      "ring_daemon_http_requests_total{route=\"%s\",status=\"%d\"} %d.0\n";
+
+  private int runs;
+
+  /**
+   * Runs a command that fails twice, while the daemon counts an answer of this route and status
+   * each time.
+   */
+  private String runBeside(String route, int status) throws Exception {
+    return Requests.run(
+        () -> COUNTER.formatted(route, status, runs), () -> ++runs < 3 ? "1 failed" : "0 done");
+  }
+
+  @Test
+  void aCommandIsRepeatedAfterAnUndecidedAnswer() throws Exception {
+    assertThat(runBeside("/api/v1/pools/{pool}", 503)).isEqualTo("0 done");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/api/v1/pools, 500", "/api/v1/pools, 422", "/ready, 503"})
+  void noOtherFailureIsRepeated(String route, int status) throws Exception {
+    assertThat(runBeside(route, status)).isEqualTo("1 failed");
+  }
+}
