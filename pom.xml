@@ -72,6 +72,7 @@
     <!-- What tests print is in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.forks>2</test.forks>
+    <it.forks>2</it.forks>
     <daemon.forks>3</daemon.forks> <!-- the tests of ring-daemon wait for a third of their time -->
     <test.heap>768m</test.heap>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit> <!-- short runs end sooner without the second compiler -->
@@ -506,7 +507,7 @@
               <RING_DAEMON_ARCHIVE>${daemon.archive}</RING_DAEMON_ARCHIVE>
             </environmentVariables>
             <!-- Each runs a cluster, and a third runs beside them in CI. More overload two cores. -->
-            <forkCount>2</forkCount>
+            <forkCount>${it.forks}</forkCount>
             <runOrder>reversealphabetical</runOrder> <!-- so that UpgradeIT, by far the longest, begins early -->
             <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx512m -XX:+UseSerialGC ${test.jit} -XX:ReservedCodeCacheSize=128m</argLine>
             <systemPropertyVariables>

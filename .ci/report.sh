@@ -31,6 +31,7 @@ costs_of_step() { # in the folder $1
 
 summarize() {
   local report repeats=$CI_SCRATCH/repeats
+  [ -d "$CI_SCRATCH/reports" ] || return 0
   mkdir -p target
   for report in "$CI_SCRATCH"/reports/*; do
     class_costs "$report" | sed "s/\$/ (${report##*/})/"

@@ -11,6 +11,11 @@ permissions:
 
 jobs:
   test:
+    name: test (${{ matrix.part }})
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [shared, 0, 1, 2, 3, 4] # together, what ".ci/run all" runs. A tag needs each of them
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
@@ -27,11 +32,11 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: ~/.cache/ring-daemon/partners
-          key: partners-${{ hashFiles('scripts/dev/partners/*/go.*', 'scripts/dev/releases.txt') }}
+          key: partners-${{ matrix.part }}-${{ hashFiles('scripts/dev/partners/*/go.*', 'scripts/dev/releases.txt') }}
       - run: |
           ln -s "$JAVA_HOME" /usr/lib/jvm/temurin-25
           git config --global --add safe.directory '*'
-          .ci/run
+          .ci/run --part=${{ matrix.part }}
 
   build:
     if: github.ref_type == 'tag'
