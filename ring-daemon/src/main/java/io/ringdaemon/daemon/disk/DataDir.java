@@ -115,9 +115,7 @@ public final class DataDir implements AutoCloseable {
   public static DataDir open(Path path, Loop loop, boolean hasLogs) {
     Path directory = path.toAbsolutePath().normalize(); // as messages show it
     try {
-      if (!Files.isDirectory(directory)) {
-        Files.createDirectories(directory, DIRECTORY_MODE);
-      }
+      create(directory);
       FileChannel file = FileChannel.open(directory.resolve(LOCK), CREATE, FILE_MODE);
       if (!lock(file)) {
         file.close();
@@ -134,6 +132,16 @@ public final class DataDir implements AutoCloseable {
           hasLogs,
           "data_dir %s can't be used: %s".formatted(directory, text(unwritable)),
           null);
+    }
+  }
+
+  /** Also syncs the name of each new folder, or a power loss could take all files in it along. */
+  private static void create(Path folder) throws IOException {
+    Path parent = folder.getParent();
+    if (parent != null && !Files.isDirectory(folder)) {
+      create(parent);
+      Files.createDirectories(folder, DIRECTORY_MODE);
+      AtomicFile.syncFolder(parent);
     }
   }
 
@@ -179,6 +187,11 @@ public final class DataDir implements AutoCloseable {
 
   public Path resolve(String name) {
     return directory.resolve(name);
+  }
+
+  /** Its regular files, sorted. Blocks. */
+  public List<Path> files() {
+    return FileFacts.files(directory);
   }
 
   /** The text of a file; empty if there is none. Fails if it can't be read. */

@@ -64,7 +64,7 @@ final class DiskFiles implements TableFiles {
   }
 
   Path log() {
-    return Path.of(snapshot + ".log");
+    return FileFacts.withEnding(snapshot, ".log");
   }
 
   @Override
@@ -83,7 +83,7 @@ final class DiskFiles implements TableFiles {
 
   @Override
   public Optional<byte[]> readLog() throws IOException {
-    if (log().toFile().length() > TableLog.MAX_SIZE) {
+    if (FileFacts.size(log()) > TableLog.MAX_SIZE) {
       throw new MalformedValueException("its log is too long");
     }
     return read(log());

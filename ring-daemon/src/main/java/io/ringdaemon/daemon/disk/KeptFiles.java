@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,7 +47,7 @@ public final class KeptFiles {
     HOLD;
 
     Path of(Path original) {
-      return Path.of(original + "." + name().toLowerCase(Locale.ROOT));
+      return FileFacts.withEnding(original, "." + name().toLowerCase(Locale.ROOT));
     }
   }
 
@@ -77,8 +76,8 @@ public final class KeptFiles {
 
   /** Reports what earlier processes have kept, and the edits that they didn't make again. */
   synchronized void findEarlierOnes() {
-    for (String name : Objects.requireNonNullElse(directory.toFile().list(), new String[0])) {
-      Path file = directory.resolve(name);
+    for (Path file : FileFacts.entries(directory)) {
+      String name = FileFacts.name(file);
       Matcher ending = NAME.matcher(name);
       if (ending.matches()) {
         Kind kind = Kind.valueOf(ending.group(1).toUpperCase(Locale.ROOT));
@@ -164,7 +163,7 @@ public final class KeptFiles {
         file,
         () -> {
           if (Files.exists(file)) {
-            AtomicFile.rename(file, Path.of(file + ".unused"));
+            AtomicFile.rename(file, FileFacts.withEnding(file, ".unused"));
             LOG.log(
                 Level.WARNING,
                 "{0} isn''t restored: {1}. The file now ends in .unused.",
@@ -214,7 +213,7 @@ public final class KeptFiles {
   private static Path freeName(Kind kind, Path original) {
     Path name = kind.of(original);
     for (int copy = 2; copy <= MAX_COPIES && Files.exists(name); copy++) {
-      name = Path.of(kind.of(original) + "." + copy);
+      name = FileFacts.withEnding(kind.of(original), "." + copy);
     }
     return name;
   }
@@ -229,7 +228,7 @@ public final class KeptFiles {
       }
     }
     if (edits != null) {
-      Path file = Path.of(original + PENDING);
+      Path file = FileFacts.withEnding(original, PENDING);
       if (edits.isEmpty()) {
         Files.deleteIfExists(file);
       } else {

@@ -2,7 +2,6 @@ package io.ringdaemon.daemon.disk;
 
 import com.google.protobuf.CodedInputStream;
 import io.ringdaemon.table.internal.FileHeader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger.Level;
@@ -12,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Gives checksums to the files that an older release has written.
@@ -42,19 +40,14 @@ final class OlderFiles {
     this.directory = directory;
     // The daemon couldn't load a larger file either, and says so when it tries.
     long maxBytes = Runtime.getRuntime().maxMemory() / 3;
-    this.names =
-        Stream.ofNullable(directory.toFile().listFiles(File::isFile))
-            .flatMap(Stream::of)
-            .map(File::getName)
-            .sorted()
-            .toList();
+    this.names = FileFacts.files(directory).stream().map(FileFacts::name).toList();
     this.unchecked =
         names.stream().filter(name -> size(name) <= maxBytes && lacksChecksum(name)).toList();
     this.olderHasRun = !names.contains(MARKER) || !unchecked.isEmpty();
   }
 
   private long size(String name) {
-    return directory.resolve(name).toFile().length();
+    return FileFacts.size(directory.resolve(name));
   }
 
   private boolean lacksChecksum(String name) {

@@ -25,7 +25,7 @@ public final class Reserve {
   public Reserve(DataDir dir, String name) {
     this.dir = dir;
     this.file = dir.resolve(name + ".reserve");
-    if (dir.trouble().isEmpty() && file.toFile().length() < BYTES) {
+    if (dir.trouble().isEmpty() && FileFacts.size(file) < BYTES) {
       byte[] filling = new byte[BYTES];
       new SplittableRandom().nextBytes(filling); // a file system may compress zeros
       try {

@@ -111,7 +111,7 @@ public final class ValueFile<V> {
    * @param maxAge how long peers remember deletions
    */
   public Optional<Saved<V>> load(Duration maxAge, long maxBytes) {
-    Instant until = Instant.ofEpochMilli(file.toFile().lastModified());
+    Instant until = Instant.ofEpochMilli(FileFacts.modified(file));
     boolean isTooOld = isOlderThan(maxAge);
     // One that is too old is read only to fold its log in, so that the operator can still use it.
     Optional<V> saved = isTooOld && !Files.exists(files.log()) ? Optional.empty() : read(maxBytes);
@@ -148,7 +148,7 @@ public final class ValueFile<V> {
   }
 
   private boolean isOlderThan(Duration maxAge) {
-    Instant modified = Instant.ofEpochMilli(file.toFile().lastModified());
+    Instant modified = Instant.ofEpochMilli(FileFacts.modified(file));
     return Files.isRegularFile(file) && modified.plus(maxAge).isBefore(world.now());
   }
 
@@ -163,11 +163,11 @@ public final class ValueFile<V> {
       byte[] bytes = Files.readAllBytes(file);
       // Only a full or read-only disk still has files of an older release at this point.
       boolean older =
-          dir.isLeftByOlderRelease(file.toFile().getName())
+          dir.isLeftByOlderRelease(FileFacts.name(file))
               && (bytes.length == 0
                   || FileHeader.isOfOlderRelease(CodedInputStream.newInstance(bytes)));
       if (older) {
-        header = new FileHeader(file.toFile().lastModified(), 0);
+        header = new FileHeader(FileFacts.modified(file), 0);
         return Optional.of(format.decode(bytes));
       }
       TableLog.Saved<V> saved = log.read(bytes);

@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.runtime;
 
 import io.ringdaemon.daemon.disk.CheckedLines;
+import io.ringdaemon.daemon.disk.FileFacts;
 import io.ringdaemon.daemon.disk.KeptFiles;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.replica.Message.Summary;
@@ -69,7 +70,7 @@ public final class LostTables implements Feature {
     List<String> repaired = savedRepairs.read();
     for (String table : tables) {
       for (Path kept : setAside(table)) {
-        Loss loss = new Loss(table, kept, kept.toFile().lastModified());
+        Loss loss = new Loss(table, kept, FileFacts.modified(kept));
         if (repaired.contains(loss.id())) {
           repairs.add(loss.id());
         } else {
@@ -83,8 +84,7 @@ public final class LostTables implements Feature {
   private List<Path> setAside(String table) {
     Stream<Path> damaged =
         kept(KeptFiles.Kind.DAMAGED)
-            .filter(
-                file -> file.toFile().getName().matches(Pattern.quote(table) + "(\\.damaged.*)?"));
+            .filter(file -> FileFacts.name(file).matches(Pattern.quote(table) + "(\\.damaged.*)?"));
     Stream<Path> tooOld =
         Stream.of(node.dataDir().resolve(table + TOO_OLD))
             .filter(file -> table.endsWith(".locks") && hasKeys(file));

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.drain;
 
+import io.ringdaemon.daemon.disk.FileFacts;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
@@ -109,7 +110,7 @@ public final class Drain implements Feature {
             () -> features.stream().flatMap(feature -> feature.strandedWork().stream()),
             () -> rings.values().stream().flatMap(ring -> ring.obstacleToDrain().stream()).toList(),
             on -> node.dataDir().write(file, () -> on ? "drained\n" : ""));
-    if (file.toFile().length() > 0) {
+    if (FileFacts.size(file) > 0) {
       node.world().loop().execute(() -> drain.set(true)); // in a lane, the rings could start first
     }
     return drain;

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.jobs;
 
+import io.ringdaemon.daemon.disk.FileFacts;
 import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.daemon.runtime.LoneGossip;
 import io.ringdaemon.daemon.runtime.NodeContext;
@@ -20,7 +21,6 @@ import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.http.HttpProblem;
-import java.io.File;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,10 +98,8 @@ record JobRings(
   /** The rings whose jobs are in the data directory. */
   private static List<String> savedRings(NodeContext node) {
     String suffix = RingValue.JOBS.file("");
-    Path folder = node.dataDir().resolve("");
-    return Stream.ofNullable(folder.toFile().listFiles(File::isFile))
-        .flatMap(Stream::of)
-        .map(File::getName)
+    return node.dataDir().files().stream()
+        .map(FileFacts::name)
         .filter(name -> name.endsWith(suffix))
         .map(name -> name.substring(0, name.length() - suffix.length()))
         .sorted()
