@@ -348,7 +348,7 @@
         <allow pkg="io.netty.handler.ssl"/>
         <allow class="io.netty.channel.ChannelOption"/>
         <allow class="io.netty.util.NetUtil"/>
-        <allow class="io.ringdaemon.daemon.local.TaskFailures"/>
+        <allow class="io.ringdaemon.daemon.local.(TaskFailures|Background)" regex="true"/>
         <file name="EtcdMetrics">
           <allow class="java.io.IOException"/>
           <allow pkg="javax.net.ssl"/>
@@ -419,6 +419,7 @@
   </subpackage>
 
   <subpackage name="daemon">
+    <allow class="io.ringdaemon.daemon.local.(Threads|RealThreads|Background)" regex="true"/>
     <disallow pkg="io.ringdaemon.(daemon|feature|lock|job|pool|hatracker|proto|store.etcd.client)" regex="true"/>
     <allow pkg="io.ringdaemon"/>
     <allow pkg="java"/>
@@ -461,6 +462,9 @@
     </subpackage>
     <subpackage name="runtime">
       <allow pkg="io.ringdaemon.daemon.(runtime|peers|hooks|checks|config|disk|local|process)" regex="true"/>
+      <file name="Machine">
+        <allow class="io.netty.handler.ssl.SslContext"/>
+      </file>
       <file name="RingValue">
         <allow pkg="io.ringdaemon.(lock|job|pool)" regex="true"/>
       </file>

@@ -95,13 +95,10 @@ public final class SimDisk {
     mount = new Mount();
   }
 
-  /** Without the reserves, whose filling is random. */
   void addTo(CRC32 checksum) throws IOException {
     try (Stream<Path> all = Files.walk(mount.root)) {
       for (Path file : all.filter(Files::isRegularFile).sorted().toList()) {
-        if (!file.toString().endsWith(".reserve")) {
-          checksum.update(Files.readAllBytes(file));
-        }
+        checksum.update(Files.readAllBytes(file));
       }
     }
   }

@@ -24,7 +24,8 @@ public final class Demo {
     PrometheusMetrics metrics = new PrometheusMetrics();
     HttpServer server =
         PlainHttp.server(
-            WebRoutes.of(service(), metrics, CsrfGuard.anyHost(), PlainHttp.gate(metrics)),
+            WebRoutes.of(
+                service(), metrics, CsrfGuard.anyHost(), PlainHttp.gate(metrics), PlainHttp.TIMERS),
             metrics);
     int port = args.length > 0 ? Integer.parseInt(args[0]) : 7999;
     System.out.println(server.start("127.0.0.1", port).toCompletableFuture().join());

@@ -63,7 +63,9 @@ final class PythonClientTest {
     var metrics = new PrometheusMetrics();
     HttpServer server =
         PlainHttp.server(
-            WebRoutes.of(service, metrics, CsrfGuard.anyHost(), PlainHttp.gate(metrics)), metrics);
+            WebRoutes.of(
+                service, metrics, CsrfGuard.anyHost(), PlainHttp.gate(metrics), PlainHttp.TIMERS),
+            metrics);
     int port = server.start("127.0.0.1", 0).toCompletableFuture().join().getPort();
     ProcessBuilder python =
         new ProcessBuilder("python3", "-c", PROGRAM, "http://127.0.0.1:" + port)

@@ -57,7 +57,9 @@ final class RingClientTest {
 
   private String serve(int at) {
     var metrics = new PrometheusMetrics();
-    var routes = WebRoutes.of(service, metrics, CsrfGuard.anyHost(), PlainHttp.gate(metrics));
+    var routes =
+        WebRoutes.of(
+            service, metrics, CsrfGuard.anyHost(), PlainHttp.gate(metrics), PlainHttp.TIMERS);
     HttpServer server = PlainHttp.server(routes, metrics);
     servers.add(server);
     int port = server.start("127.0.0.1", at).toCompletableFuture().join().getPort();

@@ -28,7 +28,12 @@ public final class Site {
     this.service = service;
     var metrics = new PrometheusMetrics();
     this.router =
-        WebRoutes.of(service, metrics, CsrfGuard.anyHost(), new Gate(() -> accounts, metrics));
+        WebRoutes.of(
+            service,
+            metrics,
+            CsrfGuard.anyHost(),
+            new Gate(() -> accounts, metrics, PlainHttp.TIMERS),
+            PlainHttp.TIMERS);
   }
 
   /** For features on a loop that the test must run until an answer is there. */

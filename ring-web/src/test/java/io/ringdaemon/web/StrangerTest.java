@@ -30,7 +30,8 @@ final class StrangerTest {
           service,
           metrics,
           CsrfGuard.onlyHosts(Set.of("known")),
-          new Gate(() -> accounts, metrics));
+          new Gate(() -> accounts, metrics, PlainHttp.TIMERS),
+          PlainHttp.TIMERS);
 
   private TextResponse ask(String method, String target, String... headers) {
     Map<String, String> all = new HashMap<>(Map.of("host", "known"));

@@ -11,10 +11,10 @@ import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.config.SharedOptions;
 import io.ringdaemon.daemon.config.Version;
-import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.LoneGossip;
+import io.ringdaemon.daemon.runtime.Machine;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.PartitionRuntime;
 import io.ringdaemon.daemon.runtime.RingRuntime;
@@ -26,6 +26,7 @@ import io.ringdaemon.node.Courier;
 import io.ringdaemon.partition.PartitionRingDesc;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Ring;
+import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.internal.Lane;
 import io.ringdaemon.time.internal.Ticket;
 import io.ringdaemon.web.Build;
@@ -78,10 +79,11 @@ public final class Daemon implements Service {
   private volatile Map<String, PartitionRuntime> partitionRings;
   private final ApplicationRings applications; // a ring of daemons hides one of the same name
   private final List<Feature> features;
-  private final SharedSummaries summaries = new SharedSummaries(this::summaries);
+  private final SharedSummaries summaries;
   private final Reloads reloads;
   private final NodeProblems problems;
-  private final NettyLoop loop;
+  private final Machine machine;
+  private final Loop loop;
   private final Parts parts;
   private final Optional<ForgetCheck> forgetCheck;
   private final Optional<AccountWatch> accounts;
@@ -102,7 +104,7 @@ public final class Daemon implements Service {
       List<Feature> features,
       HttpCredentials credentials,
       StoreCredentials storeCredentials,
-      NettyLoop loop,
+      Machine machine,
       Parts parts) {
     this.config = config;
     this.node = node;
@@ -110,9 +112,11 @@ public final class Daemon implements Service {
     this.partitionRings = partitionRings;
     this.applications = applications;
     this.features = features;
+    this.summaries = new SharedSummaries(this::summaries, node.threads());
     this.reloads =
         new Reloads(config, node, this::rings, applications, credentials, storeCredentials);
-    this.loop = loop;
+    this.machine = machine;
+    this.loop = node.world().loop();
     this.parts = parts;
 
     this.ringsLoaded =
@@ -258,7 +262,7 @@ public final class Daemon implements Service {
 
   /** How long the loop has stood still; while it does, nothing can be left cleanly. Any thread. */
   public Duration stalled() {
-    return loop.stalled();
+    return machine.stalled();
   }
 
   @Override
@@ -282,7 +286,7 @@ public final class Daemon implements Service {
             Stream.of(
                     reloads.summary(),
                     accounts.flatMap(AccountWatch::summary),
-                    NodeProblems.failedTasks(loop))
+                    machine.recentFailure().map(NodeProblems::failedTask))
                 .flatMap(Optional::stream))
         .toList();
   }
@@ -572,7 +576,7 @@ public final class Daemon implements Service {
             }
             left.thenCompose(done -> gossiped(it -> it.store().drained()))
                 .thenCompose(done -> gossiped(it -> it.mesh().leave()))
-                .whenComplete((done, failure) -> new Thread(this::stop, "stop").start());
+                .whenComplete((done, failure) -> node.threads().each("stop").execute(this::stop));
           }
         });
     return stopped;
@@ -600,15 +604,14 @@ public final class Daemon implements Service {
    * address or has got voters, returns the configuration with which to start the next one.
    */
   public Optional<DaemonConfig> awaitStop() {
-    stopped.join();
+    node.threads().await(stopped);
     return startsAgain ? Optional.of(config()) : Optional.empty();
   }
 
   private <T> CompletionStage<T> onLoop(Ticket ticket, Supplier<CompletionStage<T>> work) {
     return node.offLoop(
-        node.work()
-            .call(ticket, () -> false, work)
-            .orTimeout(CHANGE_LIMIT.toSeconds() + 1, TimeUnit.SECONDS)
+        node.threads()
+            .orFail(node.work().call(ticket, () -> false, work), CHANGE_LIMIT.plusSeconds(1))
             .thenCompose(stage -> stage));
   }
 }

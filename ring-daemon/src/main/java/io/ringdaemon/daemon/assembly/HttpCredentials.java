@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.assembly;
 import io.netty.handler.ssl.SslContext;
 import io.ringdaemon.daemon.config.HttpFiles;
 import io.ringdaemon.daemon.local.TaskFailures;
+import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.gossip.mesh.security.SecretFile;
 import io.ringdaemon.gossip.mesh.security.TlsCredentials;
 import io.ringdaemon.gossip.mesh.security.WatchedFiles;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -33,13 +33,7 @@ final class HttpCredentials {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final long PERIOD_SECONDS = 10;
 
-  private final ScheduledExecutorService checks =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "http-files");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final ScheduledExecutorService checks;
   private final Supplier<Set<Path>> secretFiles;
   private final WatchedFiles<HttpFiles.Loaded> files;
   private volatile Set<Path> publicFiles = Set.of();
@@ -50,7 +44,9 @@ final class HttpCredentials {
    *
    * @param secretFiles whose permissions are checked
    */
-  HttpCredentials(HttpFiles files, Supplier<Set<Path>> secretFiles, Metrics metrics) {
+  HttpCredentials(
+      HttpFiles files, Supplier<Set<Path>> secretFiles, Threads threads, Metrics metrics) {
+    this.checks = threads.start("http-files");
     this.secretFiles = secretFiles;
     checkPermissions();
     this.files = new WatchedFiles<>(WatchedFiles.read(files));

@@ -4,24 +4,25 @@ import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.HostName;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.config.ServerConfig;
+import io.ringdaemon.daemon.local.Threads;
+import io.ringdaemon.daemon.runtime.Machine;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.lock.LockKeeper;
-import io.ringdaemon.web.api.PrometheusMetrics;
 import io.ringdaemon.web.http.ConsulDialect;
 import io.ringdaemon.web.http.CsrfGuard;
 import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.HttpLimits;
-import io.ringdaemon.web.http.HttpServer;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
+import io.ringdaemon.web.http.Timers;
 import io.ringdaemon.web.page.BarePage;
 import java.lang.System.Logger.Level;
-import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 
 /** Opens the HTTP port early in the start, and answers by itself until the routes are there. */
 final class HttpFront {
@@ -35,23 +36,17 @@ final class HttpFront {
       DaemonConfig config,
       CompletableFuture<HttpHandler> routes,
       HttpCredentials credentials,
-      PrometheusMetrics metrics,
+      Machine machine,
       Parts parts) {
     ServerConfig server = config.server();
     warnOfPlainText(server);
-    HttpServer http =
+    Machine.Listener http =
         parts.addAsync(
-            new HttpServer(
-                handler(routes),
-                metrics,
-                limits(config),
-                credentials::tls,
-                server.httpBesideHttps()),
-            HttpServer::stop);
-    credentials.listen(http::closeStreams);
-    InetSocketAddress bound =
-        NodeContext.join(http.start(server.httpListenAddress(), server.httpListenPort()));
-    return new HostPort(server.httpListenAddress(), bound.getPort()).toString();
+            machine.listen(
+                server, handler(routes, machine.threads()), limits(config), credentials::tls),
+            it -> it.stop().get());
+    credentials.listen(http.closeStreams());
+    return new HostPort(server.httpListenAddress(), http.port()).toString();
   }
 
   /** Where people find this daemon's pages, without a slash at the end. */
@@ -81,16 +76,16 @@ final class HttpFront {
 
   /** Consul's clients expect to wait, and try again only after status 500, some without a pause. */
   private static CompletionStage<Response> onceStarted(
-      CompletableFuture<HttpHandler> routes, Request early) {
-    return routes
-        .copy()
-        .completeOnTimeout(
-            late -> Response.text(500, LockKeeper.NO_LEADER).now(), 7, TimeUnit.SECONDS)
+      CompletableFuture<HttpHandler> routes, Threads threads, Request early) {
+    HttpHandler tooLate =
+        late -> Response.text(500, LockKeeper.NO_LEADER).with("Retry-After", "1").now();
+    return threads
+        .orDefault(routes.copy(), tooLate, Duration.ofSeconds(7))
         .thenCompose(handler -> handler.handle(early));
   }
 
   /** The routes, once they are there; until then only {@code /live} is answered. */
-  private static HttpHandler handler(CompletableFuture<HttpHandler> routes) {
+  private static HttpHandler handler(CompletableFuture<HttpHandler> routes, Threads threads) {
     HttpHandler starting =
         early ->
             (early.path().equals("/live") ? Response.text(200, "live\n") : starting(early)).now();
@@ -98,13 +93,29 @@ final class HttpFront {
       @Override
       public CompletionStage<Response> handle(Request request) {
         return !routes.isDone() && ConsulDialect.appliesTo(request.path())
-            ? onceStarted(routes, request)
+            ? onceStarted(routes, threads, request)
             : routes.getNow(starting).handle(request);
       }
 
       @Override
       public boolean isUrgent(Request request) {
         return routes.getNow(starting).isUrgent(request);
+      }
+    };
+  }
+
+  static Timers timers(Threads threads) {
+    return new Timers() {
+      @Override
+      public long nanoTime() {
+        return threads.nanoTime();
+      }
+
+      @Override
+      public Executor after(Duration delay) {
+        return task -> {
+          var unused = threads.after(delay, task);
+        };
       }
     };
   }

@@ -3,8 +3,8 @@ package io.ringdaemon.daemon.assembly;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.TemporaryFolder;
-import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.runtime.Gossip;
+import io.ringdaemon.daemon.runtime.Machine;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.daemon.runtime.Stores;
@@ -24,7 +24,6 @@ import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import io.ringdaemon.token.Tokens;
 import java.io.IOException;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -212,8 +210,8 @@ public final class Migration {
 
   /** One store, opened for as long as it is needed. A gossip store is joined as a member. */
   public static final class Side implements AutoCloseable {
-    private final NettyLoop loop = new NettyLoop(Metrics.noop());
-    private final World world;
+    private final Machine machine = new RealMachine(Metrics.noop());
+    private final World world = machine.world();
     private final Optional<Gossip> gossip;
     private final Optional<TemporaryFolder> scratch;
     private final Optional<DataDir> dataDir;
@@ -226,10 +224,9 @@ public final class Migration {
      * @param config whose node name is free and whose gossip port is any
      */
     public Side(DaemonConfig config) {
-      this.world = new World(Clock.systemUTC(), loop, new SplittableRandom(System.nanoTime()));
       boolean gossips = config.gossips();
       this.scratch = gossips ? Optional.of(scratch()) : Optional.empty();
-      this.dataDir = scratch.map(folder -> DataDir.open(folder.path(), loop));
+      this.dataDir = scratch.map(folder -> DataDir.open(folder.path(), world.loop()));
       this.gossip =
           dataDir.map(
               dir ->
@@ -237,7 +234,7 @@ public final class Migration {
                       config,
                       world.now().toEpochMilli(),
                       "",
-                      world,
+                      machine,
                       dir,
                       Startup.GOSSIPED,
                       Metrics.noop()));
@@ -295,7 +292,7 @@ public final class Migration {
     /** {@code silent}: what to say when nothing came of it. */
     private <T> T await(Supplier<String> silent, Supplier<CompletionStage<T>> work) {
       try {
-        return CompletableFuture.supplyAsync(work, loop)
+        return CompletableFuture.supplyAsync(work, world.loop())
             .thenCompose(stage -> stage)
             .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
             .join();
@@ -316,7 +313,7 @@ public final class Migration {
           });
       stores.stop();
       dataDir.ifPresent(DataDir::close);
-      loop.stop();
+      machine.stop();
       scratch.ifPresent(TemporaryFolder::close);
     }
   }

@@ -1,6 +1,5 @@
 package io.ringdaemon.daemon.assembly;
 
-import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.PlainProblems;
@@ -83,19 +82,16 @@ final class NodeProblems {
         .withSubject(ring);
   }
 
-  static Optional<Feature.Summary> failedTasks(NettyLoop loop) {
-    return loop.recentFailure()
-        .or(TaskFailures.OFF_THE_LOOP::recent)
-        .map(
-            failure ->
-                new Finding(
-                    ProblemCode.INTERNAL_ERROR,
-                    Finding.Level.WARNING,
-                    "internal error",
-                    "Internal error: " + failure + ".",
-                    "The task is repeated. While it fails, a check or an update is missing.",
-                    "Report it with the log. This warning ends %d minutes after the last failure."
-                        .formatted(TaskFailures.SHOWN.toMinutes())))
-        .map(it -> new Feature.Summary("Internal errors", "/health", List.of(it)));
+  static Feature.Summary failedTask(String failure) {
+    var finding =
+        new Finding(
+            ProblemCode.INTERNAL_ERROR,
+            Finding.Level.WARNING,
+            "internal error",
+            "Internal error: " + failure + ".",
+            "The task is repeated. While it fails, a check or an update is missing.",
+            "Report it with the log. This warning ends %d minutes after the last failure."
+                .formatted(TaskFailures.SHOWN.toMinutes()));
+    return new Feature.Summary("Internal errors", "/health", List.of(finding));
   }
 }

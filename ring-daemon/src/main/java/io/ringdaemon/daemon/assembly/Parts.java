@@ -1,10 +1,11 @@
 package io.ringdaemon.daemon.assembly;
 
+import io.ringdaemon.daemon.local.Threads;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -15,7 +16,14 @@ import java.util.function.Function;
 final class Parts {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
 
+  private static final Duration TIME_TO_STOP = Duration.ofSeconds(2);
+
   private final Deque<Runnable> stops = new ArrayDeque<>();
+  private final Threads threads;
+
+  Parts(Threads threads) {
+    this.threads = threads;
+  }
 
   /** Adds {@code part}; {@code stop} may block. */
   synchronized <T> T add(T part, Consumer<T> stop) {
@@ -28,11 +36,10 @@ final class Parts {
     return add(
         part,
         it ->
-            stop.apply(it)
-                .toCompletableFuture()
-                .orTimeout(2, TimeUnit.SECONDS)
-                .handle((done, failure) -> "")
-                .join());
+            threads.await(
+                threads
+                    .orFail(stop.apply(it).toCompletableFuture(), TIME_TO_STOP)
+                    .handle((done, failure) -> "")));
   }
 
   /** Stops everything. What can't be stopped is logged and doesn't keep the rest running. */

@@ -82,7 +82,7 @@ public final class Reloads {
     try {
       WatchedFiles.Content<HttpFiles.Loaded> http = WatchedFiles.read(now.server().files());
       node.gossip()
-          .ifPresent(it -> NodeContext.join(it.reload(running.memberlist(), now.memberlist())));
+          .ifPresent(it -> node.threads().await(it.reload(running.memberlist(), now.memberlist())));
       credentials.use(http);
     } catch (RuntimeException refused) {
       return refuseReload(List.of(String.valueOf(refused.getMessage())));

@@ -1,10 +1,10 @@
 package io.ringdaemon.daemon.assembly;
 
+import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.http.CpuShare;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,24 +15,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedSummaries implements Supplier<List<Feature.Summary>> {
   private final Supplier<List<Feature.Summary>> source;
+  private final Threads threads;
   private final CpuShare share = new CpuShare(10);
   private volatile @Nullable List<Feature.Summary> shared;
 
-  SharedSummaries(Supplier<List<Feature.Summary>> source) {
+  SharedSummaries(Supplier<List<Feature.Summary>> source, Threads threads) {
     this.source = source;
+    this.threads = threads;
   }
 
   @Override
   public synchronized List<Feature.Summary> get() {
     List<Feature.Summary> summaries = shared;
     if (summaries == null) {
-      long began = System.nanoTime();
+      long began = threads.nanoTime();
       summaries = source.get();
-      long pause = share.pauseAfter(began, System.nanoTime());
+      long pause = share.pauseAfter(began, threads.nanoTime());
       if (pause > 0) {
         shared = summaries;
-        CompletableFuture.delayedExecutor(pause, TimeUnit.NANOSECONDS, Runnable::run)
-            .execute(() -> shared = null);
+        var unused = threads.after(Duration.ofNanos(pause), () -> shared = null);
       }
     }
     return summaries;

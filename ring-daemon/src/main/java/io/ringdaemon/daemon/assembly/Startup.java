@@ -4,9 +4,9 @@ import io.ringdaemon.daemon.config.ConfigCheck;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.disk.CheckedLines;
 import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.daemon.hooks.HookRun;
 import io.ringdaemon.daemon.hooks.ProblemHooks;
-import io.ringdaemon.daemon.local.NettyLoop;
-import io.ringdaemon.daemon.local.Watchdog;
+import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.daemon.peers.StorePeerWarnings;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.EtcdClusters;
@@ -14,6 +14,7 @@ import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.KeptFileWarnings;
 import io.ringdaemon.daemon.runtime.LoneGossip;
 import io.ringdaemon.daemon.runtime.LostTables;
+import io.ringdaemon.daemon.runtime.Machine;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingValue;
@@ -31,30 +32,27 @@ import io.ringdaemon.feature.snapshots.Snapshots;
 import io.ringdaemon.feature.targets.Targets;
 import io.ringdaemon.hatracker.ElectedReplicasCodec;
 import io.ringdaemon.kv.Codec;
+import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.model.ApplicationRingCodec;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingCodec;
+import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.api.PrometheusMetrics;
 import io.ringdaemon.web.api.WebRoutes;
 import io.ringdaemon.web.http.Gate;
 import io.ringdaemon.web.http.HttpHandler;
+import io.ringdaemon.web.http.Timers;
 import java.lang.System.Logger.Level;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -80,15 +78,21 @@ public final class Startup {
   private final DaemonConfig first; // as of the start
   private final AtomicReference<DaemonConfig> config; // a reload changes it
   private final NodeLife self;
-  private final Parts parts = new Parts();
+  private final Parts parts;
   private final PrometheusMetrics metrics = new PrometheusMetrics();
-  private final NettyLoop loop = new NettyLoop(metrics);
+  private final Machine machine;
+  private final Threads threads;
+  private final Loop loop;
   private final List<Feature> features = new ArrayList<>();
   private final CompletableFuture<Daemon> started = new CompletableFuture<>();
 
-  private Startup(DaemonConfig config) {
+  private Startup(DaemonConfig config, Function<Metrics, Machine> machines) {
+    this.machine = machines.apply(metrics);
+    this.threads = machine.threads();
+    this.loop = machine.world().loop();
+    this.parts = new Parts(threads);
     this.first = config;
-    this.self = new NodeLife(config.nodeName(), Clock.systemUTC().millis());
+    this.self = new NodeLife(config.nodeName(), machine.world().now().toEpochMilli());
     this.config = new AtomicReference<>(config);
   }
 
@@ -98,7 +102,12 @@ public final class Startup {
    * new cluster.
    */
   public static Daemon start(DaemonConfig config, boolean bootstrap) {
-    Startup startup = new Startup(config);
+    return start(config, bootstrap, RealMachine::new);
+  }
+
+  /** Starts on the machine that {@code machines} makes for the daemon's metrics. */
+  static Daemon start(DaemonConfig config, boolean bootstrap, Function<Metrics, Machine> machines) {
+    Startup startup = new Startup(config, machines);
     try {
       Daemon daemon = startup.startParts(bootstrap);
       LOG.log(
@@ -121,13 +130,12 @@ public final class Startup {
 
     HttpCredentials credentials =
         parts.add(
-            new HttpCredentials(first.server().files(), () -> current().secretFiles(), metrics),
+            new HttpCredentials(
+                first.server().files(), () -> current().secretFiles(), threads, metrics),
             HttpCredentials::stop);
-    parts.add(loop, NettyLoop::stop);
-    Watchdog watchdog = parts.add(new Watchdog(loop), Watchdog::stop);
-    watchdog.start();
+    Runnable reportReady = parts.add(machine, Machine::stop).supervise();
     CompletableFuture<HttpHandler> routes = new CompletableFuture<>();
-    NodeContext node = node(dataDir, HttpFront.listen(first, routes, credentials, metrics, parts));
+    NodeContext node = node(dataDir, HttpFront.listen(first, routes, credentials, machine, parts));
 
     var clusters =
         new EtcdClusters(
@@ -137,7 +145,7 @@ public final class Startup {
     Stores stores = stores(node, clusters);
     ConfiguredRings configured = new ConfiguredRings(first, stores);
     dataDir.requireReadable(TableNames.inUse(first, configured.stores()));
-    node.gossip().ifPresent(it -> NodeContext.join(node.create(it.store()::start)));
+    node.gossip().ifPresent(it -> threads.await(node.create(it.store()::start)));
 
     // Features that need no ring come first: if one can't start, no instance has registered yet.
     run(new KeptFileWarnings(node));
@@ -156,7 +164,8 @@ public final class Startup {
     RefusedJobs refusedJobs = new RefusedJobs(loop::nanoTime, first.server().httpListenAddress());
     startRings(node, rings, applications, refusedJobs);
     var hooks =
-        new ProblemHooks(node.world(), metrics, () -> current().onProblem(), HttpFront.url(node));
+        new ProblemHooks(
+            node.world(), node.hooks(), metrics, () -> current().onProblem(), HttpFront.url(node));
     run(hooks);
 
     Daemon daemon =
@@ -171,7 +180,7 @@ public final class Startup {
                     features,
                     credentials,
                     stores.credentials(),
-                    loop,
+                    machine,
                     parts));
     started.complete(daemon);
     loop.execute(() -> hooks.watch(daemon));
@@ -180,11 +189,13 @@ public final class Startup {
       Discovery discovery = node.create(() -> new Discovery(node, stores, search, daemon));
       parts.add(discovery, it -> loop.execute(it::stop));
     }
-    Gate gate = new Gate(credentials::accounts, metrics);
-    routes.complete(refusedJobs.watch(WebRoutes.of(daemon, metrics, HttpFront.guard(first), gate)));
+    Timers timers = HttpFront.timers(threads);
+    Gate gate = new Gate(credentials::accounts, metrics, timers);
+    routes.complete(
+        refusedJobs.watch(WebRoutes.of(daemon, metrics, HttpFront.guard(first), gate, timers)));
     // Finding these takes a tenth of the start, so the first answers don't wait for it.
     ConfigCheck.warnings(first).forEach(warning -> LOG.log(Level.WARNING, warning));
-    var unused = daemon.whenLoaded().thenRunAsync(watchdog::ready, node.answers());
+    var unused = daemon.whenLoaded().thenRunAsync(reportReady, node.answers());
     return daemon;
   }
 
@@ -198,7 +209,9 @@ public final class Startup {
 
   private DataDir openDataDir(boolean bootstrap) {
     DataDir dataDir =
-        parts.add(DataDir.open(Path.of(first.dataDir()), loop, first.tableLog()), DataDir::close);
+        parts.add(
+            DataDir.open(machine.files().getPath(first.dataDir()), loop, threads, first.tableLog()),
+            DataDir::close);
     HostChanges.refuseRetired(dataDir);
     if (dataDir.trouble().isEmpty()) {
       LOG.log(Level.INFO, "data_dir={0}", dataDir);
@@ -216,22 +229,32 @@ public final class Startup {
 
   /** Its gossip isn't started yet. */
   private NodeContext node(DataDir dataDir, String httpAddress) {
-    World world =
-        new World(Clock.systemUTC(), loop, new SplittableRandom(new SecureRandom().nextLong()));
+    World world = machine.world();
     Optional<Gossip> gossip =
         first.gossips()
             ? Optional.of(
                 parts.addAsync(
-                    Gossip.of(first, self.life(), httpAddress, world, dataDir, GOSSIPED, metrics),
+                    Gossip.of(first, self.life(), httpAddress, machine, dataDir, GOSSIPED, metrics),
                     it -> it.store().stop()))
             : Optional.empty();
-    return new NodeContext(first, self, httpAddress, world, dataDir, gossip, metrics, answers());
+    return new NodeContext(
+        first,
+        self,
+        httpAddress,
+        world,
+        dataDir,
+        gossip,
+        metrics,
+        threads,
+        threads.start("http-answers"),
+        new HookRun(threads, machine.poster(), world.clock()));
   }
 
   private Stores stores(NodeContext node, EtcdClusters clusters) {
     return parts.add(
         new Stores(
             node.world(),
+            threads,
             node.gossip().map(Gossip::store),
             first.memberlist().joinThroughStore(),
             clusters::trustFor,
@@ -258,6 +281,7 @@ public final class Startup {
     run(
         new Snapshots(
             node.clusterWorld(),
+            threads,
             node.answers(),
             rings.values().stream().map(RingRuntime::member).toList(),
             features));
@@ -265,21 +289,6 @@ public final class Startup {
     loop.execute(() -> rings.values().forEach(ring -> ring.member().start()));
     run(Targets.start(node, rings));
     run(Registrations.start(node, applications));
-    run(HostChanges.start(node, rings, () -> started.join().reloads().reloadOnRequest()));
-  }
-
-  private static ScheduledExecutorService answers() {
-    ScheduledThreadPoolExecutor thread =
-        new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-              Thread made = new Thread(task, "http-answers");
-              made.setDaemon(true);
-              return made;
-            });
-    thread.setRemoveOnCancelPolicy(true);
-    thread.setKeepAliveTime(10, TimeUnit.SECONDS);
-    thread.allowCoreThreadTimeOut(true);
-    return thread;
+    run(HostChanges.start(node, rings, () -> threads.await(started).reloads().reloadOnRequest()));
   }
 }

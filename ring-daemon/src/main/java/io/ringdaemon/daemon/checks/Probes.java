@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.checks;
 
 import io.ringdaemon.daemon.config.CheckConfig;
 import io.ringdaemon.daemon.config.HostPort;
+import io.ringdaemon.daemon.local.RealThreads;
 import io.ringdaemon.daemon.process.BoundedRun;
 import io.ringdaemon.daemon.process.HttpCall;
 import io.ringdaemon.daemon.process.HttpUrl;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /** Health checks by HTTP, TCP and command. */
@@ -65,13 +65,7 @@ public final class Probes {
   }
 
   private static Probe onOwnThread(String kind, Function<Duration, String> work) {
-    Executor thread =
-        Executors.newSingleThreadExecutor(
-            task -> {
-              Thread made = new Thread(task, "check-" + kind);
-              made.setDaemon(true);
-              return made;
-            });
+    Executor thread = RealThreads.INSTANCE.start("check-" + kind);
     return limit -> CompletableFuture.supplyAsync(() -> work.apply(limit), thread);
   }
 

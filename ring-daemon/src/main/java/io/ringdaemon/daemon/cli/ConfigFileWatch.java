@@ -6,6 +6,7 @@ import io.ringdaemon.daemon.config.ConfigFolder;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.PublicWebhooks;
+import io.ringdaemon.daemon.local.Background;
 import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
@@ -50,17 +51,15 @@ final class ConfigFileWatch {
     Runnable task =
         TaskFailures.OFF_THE_LOOP.guarded(
             "the check of the configuration", () -> reload.withDaemon(this::check));
-    Thread thread =
-        new Thread(
+    Background.thread(
+            "config-file",
             () -> {
               while (true) {
                 LockSupport.parkNanos(INTERVAL.toNanos());
                 task.run();
               }
-            },
-            "config-file");
-    thread.setDaemon(true);
-    thread.start();
+            })
+        .start();
   }
 
   /** {@code read}: the configuration as it was at the start or the last reload. */

@@ -8,6 +8,7 @@ import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Ticker;
+import io.ringdaemon.daemon.local.Background;
 import io.ringdaemon.daemon.local.Journal;
 import io.ringdaemon.daemon.local.LogLevel;
 import io.ringdaemon.daemon.process.Updates;
@@ -162,9 +163,7 @@ public final class Main extends CliCommand {
     boolean runs = args.length > 0 && args[0].equals("run");
     Updates.prepare(runs || (args.length > 0 && args[0].equals("attach")));
     // Loading these takes about as long as reading the command line.
-    Thread preparing = new Thread(runs ? Defaults::load : DaemonClient::prepare, "prepare");
-    preparing.setDaemon(true);
-    preparing.start();
+    Background.thread("prepare", runs ? Defaults::load : DaemonClient::prepare).start();
     if (runs) {
       shortenNameCache();
     }

@@ -8,6 +8,7 @@ import io.ringdaemon.client.internal.DaemonTransport.Call;
 import io.ringdaemon.client.internal.DaemonTransport.Response;
 import io.ringdaemon.client.internal.RefusedException;
 import io.ringdaemon.client.internal.StandIns;
+import io.ringdaemon.daemon.local.Background;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
@@ -183,8 +184,8 @@ public final class DaemonClient implements DaemonCaller, StandIns {
     boolean secured = daemon.url().secured();
     Duration withTls = call.timeout().plus(HANDSHAKE);
     var task = new FutureTask<>(() -> exchange(call));
-    var thread = new Thread(task, "ask");
-    thread.setDaemon(true); // name resolution can't be interrupted; the process ends without it
+    // Name resolution can't be interrupted, so the process must be able to end without this thread.
+    Thread thread = Background.thread("ask", task);
     thread.start();
     Optional<Response> response = await(task, call, secured ? withTls : call.timeout());
     if (response.isEmpty() && !secured && daemon.url().secured()) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,12 +22,10 @@ public final class ClockFile {
   private ClockFile() {}
 
   /** Reads the file; blocks. */
-  public static ClockStore open(DataDir dir) {
+  public static ClockStore open(DataDir dir, LongSupplier suspendedTime) {
     Path file = dir.resolve("clock");
     return new ClockStore(
-        read(dir, file),
-        saved -> dir.write(file, () -> line(saved)),
-        new SuspendedTime(System::currentTimeMillis, Path.of("/proc/uptime")));
+        read(dir, file), saved -> dir.write(file, () -> line(saved)), suspendedTime);
   }
 
   private static Optional<ClockStore.Saved> read(DataDir dir, Path file) {

@@ -1,5 +1,7 @@
 package io.ringdaemon.daemon.disk;
 
+import io.ringdaemon.daemon.local.RealThreads;
+import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.time.Loop;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,9 +27,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -61,13 +63,8 @@ public final class DataDir implements AutoCloseable {
   private final KeptFiles kept;
   private final OlderFiles older;
   private final @Nullable FileChannel lockFile;
-  private final ExecutorService disk =
-      Executors.newSingleThreadExecutor(
-          task -> {
-            Thread thread = new Thread(task, "ring-disk");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final Threads threads;
+  private final ExecutorService disk;
 
   /** Writes that have not begun, one for each file. Guarded by itself. */
   private final Map<Path, Write> waiting = new HashMap<>();
@@ -91,7 +88,14 @@ public final class DataDir implements AutoCloseable {
   }
 
   private DataDir(
-      Path directory, Loop loop, boolean hasLogs, String trouble, @Nullable FileChannel lockFile) {
+      Path directory,
+      Loop loop,
+      Threads threads,
+      boolean hasLogs,
+      String trouble,
+      @Nullable FileChannel lockFile) {
+    this.threads = threads;
+    this.disk = threads.start("ring-disk");
     this.hasLogs = hasLogs;
     this.directory = directory;
     this.loop = loop;
@@ -101,9 +105,9 @@ public final class DataDir implements AutoCloseable {
     this.older = new OlderFiles(directory);
   }
 
-  /** Opens it without {@code table_log}. */
+  /** Opens it for a command, without {@code table_log}. */
   public static DataDir open(Path path, Loop loop) {
-    return open(path, loop, false);
+    return open(path, loop, RealThreads.INSTANCE, false);
   }
 
   /**
@@ -112,7 +116,7 @@ public final class DataDir implements AutoCloseable {
    * @param hasLogs whether changes of tables are appended to logs
    * @throws DataDirHeld another daemon has it
    */
-  public static DataDir open(Path path, Loop loop, boolean hasLogs) {
+  public static DataDir open(Path path, Loop loop, Threads threads, boolean hasLogs) {
     Path directory = path.toAbsolutePath().normalize(); // as messages show it
     try {
       create(directory);
@@ -121,7 +125,7 @@ public final class DataDir implements AutoCloseable {
         file.close();
         throw new DataDirHeld(directory);
       }
-      DataDir opened = new DataDir(directory, loop, hasLogs, "", file);
+      DataDir opened = new DataDir(directory, loop, threads, hasLogs, "", file);
       opened.older.convert(opened.kept);
       opened.kept.findEarlierOnes();
       return opened;
@@ -129,6 +133,7 @@ public final class DataDir implements AutoCloseable {
       return new DataDir(
           directory,
           loop,
+          threads,
           hasLogs,
           "data_dir %s can't be used: %s".formatted(directory, text(unwritable)),
           null);
@@ -157,6 +162,11 @@ public final class DataDir implements AutoCloseable {
   /** Why nothing can be kept here, in words; empty: it can. */
   public String trouble() {
     return trouble;
+  }
+
+  /** Any thread. */
+  RandomGenerator chance() {
+    return threads.chance();
   }
 
   boolean hasLogs() {
@@ -232,7 +242,7 @@ public final class DataDir implements AutoCloseable {
 
   /** Reads between two writes, so that a snapshot and its log fit together. Blocks. */
   <T> T readBetweenWrites(Supplier<T> reading) {
-    return CompletableFuture.supplyAsync(reading, disk).join();
+    return threads.await(CompletableFuture.supplyAsync(reading, disk));
   }
 
   /** Whether this process has begun to write a file. On the disk's thread. */

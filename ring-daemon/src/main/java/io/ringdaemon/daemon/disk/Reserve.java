@@ -27,7 +27,7 @@ public final class Reserve {
     this.file = dir.resolve(name + ".reserve");
     if (dir.trouble().isEmpty() && FileFacts.size(file) < BYTES) {
       byte[] filling = new byte[BYTES];
-      new SplittableRandom().nextBytes(filling); // a file system may compress zeros
+      new SplittableRandom(1).nextBytes(filling); // a file system may compress zeros
       try {
         Files.deleteIfExists(file);
         Files.write(file, filling, StandardOpenOption.CREATE_NEW);

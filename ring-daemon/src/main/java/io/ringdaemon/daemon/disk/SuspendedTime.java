@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Any thread. The uptime is only read after a jump.
  */
-final class SuspendedTime implements LongSupplier {
+public final class SuspendedTime implements LongSupplier {
   private static final long MIN_JUMP_MILLIS = 5_000;
 
   private final LongSupplier wallMillis;
@@ -31,6 +31,10 @@ final class SuspendedTime implements LongSupplier {
     this.uptimeFile = uptimeFile;
     this.wall = readWall();
     this.uptime = readUptime();
+  }
+
+  public static LongSupplier ofThisHost() {
+    return new SuspendedTime(System::currentTimeMillis, Path.of("/proc/uptime"));
   }
 
   @Override

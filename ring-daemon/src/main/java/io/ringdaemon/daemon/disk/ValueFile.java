@@ -17,7 +17,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -97,12 +96,7 @@ public final class ValueFile<V> {
     this.hasLog = hasLog;
     this.file = dir.resolve(name);
     this.files = new DiskFiles(file);
-    this.log = new TableLog<>(files, format, () -> Ids.RANDOM.nextLong(), TableLog.MIN_SIZE);
-  }
-
-  /** Loaded on first use, because a daemon without logs needn't pay for it. */
-  private static final class Ids {
-    private static final SecureRandom RANDOM = new SecureRandom();
+    this.log = new TableLog<>(files, format, () -> dir.chance().nextLong(), TableLog.MIN_SIZE);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.hooks;
 
 import io.ringdaemon.daemon.config.HookConfig;
+import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.daemon.process.BoundedRun;
 import io.ringdaemon.daemon.process.HttpCall;
 import io.ringdaemon.daemon.process.RetryAfter;
@@ -11,36 +12,32 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Runs one hook. Blocks; interrupting the thread ends the hook. */
-final class HookRun {
+/**
+ * Runs one hook at a time in each thread. Blocks; interrupting the thread ends the hook.
+ *
+ * @param clock for a Retry-After that names a date
+ */
+public record HookRun(Threads threads, Poster poster, InstantSource clock) {
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration MAX_PAUSE = Duration.ofMinutes(5);
   private static final int MAX_DETAIL = 300;
-
-  private HookRun() {}
 
   /**
    * Runs {@code hook}, and repeats a webhook that fails as often as its {@code retries} say.
    *
    * @param environment of a command
    * @param event for a webhook; see {@link Webhook#of}
-   * @param clock for a Retry-After that names a date
    */
-  static Result run(
-      HookConfig hook, Map<String, String> environment, ObjectNode event, InstantSource clock) {
-    return hook.webhook().isEmpty() ? command(hook, environment) : webhook(hook, event, clock);
+  Result run(HookConfig hook, Map<String, String> environment, ObjectNode event) {
+    return hook.webhook().isEmpty() ? command(hook, environment) : webhook(hook, event);
   }
 
   /** The same without repeating. */
-  static Result once(
-      HookConfig hook, Map<String, String> environment, ObjectNode event, InstantSource clock) {
-    return hook.webhook().isEmpty() ? command(hook, environment) : post(hook, event, clock);
+  Result once(HookConfig hook, Map<String, String> environment, ObjectNode event) {
+    return hook.webhook().isEmpty() ? command(hook, environment) : post(hook, event);
   }
 
   private static Result command(HookConfig hook, Map<String, String> environment) {
@@ -60,29 +57,30 @@ final class HookRun {
     return Printable.text(output.lines().findFirst().orElse(""), MAX_DETAIL, '?');
   }
 
-  private static Result webhook(HookConfig hook, ObjectNode event, InstantSource clock) {
-    Backoff pauses = new Backoff(new SplittableRandom(), FIRST_PAUSE, MAX_PAUSE);
+  private Result webhook(HookConfig hook, ObjectNode event) {
+    Backoff pauses = new Backoff(threads.chance(), FIRST_PAUSE, MAX_PAUSE);
     for (int attempt = 0; ; attempt++) {
-      Result result = post(hook, event, clock);
+      Result result = post(hook, event);
       if (result.ok() || result.kind() == Result.Kind.CUT_SHORT || attempt >= hook.retries()) {
         return result;
       }
       try {
         // The next hooks wait for this one, so its receiver can't ask for more than its timeout.
         Duration asked = Collections.min(List.of(result.retryAfter(), hook.timeout()));
-        TimeUnit.NANOSECONDS.sleep(Math.max(pauses.next().toNanos(), asked.toNanos()));
+        threads.sleep(Collections.max(List.of(pauses.next(), asked)));
       } catch (InterruptedException stopped) {
         return new Result(Result.Kind.CUT_SHORT, result.detail());
       }
     }
   }
 
-  private static Result post(HookConfig hook, ObjectNode event, InstantSource clock) {
+  private Result post(HookConfig hook, ObjectNode event) {
     Webhook request = Webhook.of(hook, event);
     CompletableFuture<HttpCall.Ended> call =
-        HttpCall.post(request.url(), request.body(), hook.timeout());
+        poster.post(request.url(), request.body(), hook.timeout());
     try {
-      HttpCall.Ended outcome = call.get();
+      threads.awaitEnd(call);
+      HttpCall.Ended outcome = threads.await(call);
       String failure = request.failure(outcome);
       if (failure.isEmpty()) {
         return new Result(Result.Kind.OK, "");
@@ -94,8 +92,6 @@ final class HookRun {
     } catch (InterruptedException stopped) {
       call.cancel(true);
       return new Result(Result.Kind.CUT_SHORT, "");
-    } catch (ExecutionException never) {
-      throw new IllegalStateException(never);
     }
   }
 }

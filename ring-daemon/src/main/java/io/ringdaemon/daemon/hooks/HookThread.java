@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /**
  * Runs hooks in a thread of their own, and logs and counts each attempt.
@@ -19,19 +18,15 @@ public final class HookThread implements EventHooks {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
 
   private final World world;
+  private final HookRun runner;
   private final Metrics metrics;
   private final ExecutorService thread;
 
-  public HookThread(World world, String feature, Metrics metrics) {
+  public HookThread(World world, String feature, HookRun runner, Metrics metrics) {
+    this.runner = runner;
     this.world = world;
     this.metrics = metrics;
-    this.thread =
-        Executors.newSingleThreadExecutor(
-            task -> {
-              Thread made = new Thread(task, "hooks-of-" + feature);
-              made.setDaemon(true);
-              return made;
-            });
+    this.thread = runner.threads().start("hooks-of-" + feature);
   }
 
   @Override
@@ -41,7 +36,7 @@ public final class HookThread implements EventHooks {
 
   private Optional<Failure> run(Event event, HookConfig hook) {
     long began = world.nanoTime();
-    Result result = HookRun.once(hook, event.environment(), event.body(), world.clock());
+    Result result = runner.once(hook, event.environment(), event.body());
     Hooks.count(metrics, event.ring(), event.option(), result, world.nanoTime() - began);
     String line = result.line(event.option(), hook);
     LOG.log(result.ok() ? Level.INFO : Level.WARNING, "{0} {1}", event.text(), line);

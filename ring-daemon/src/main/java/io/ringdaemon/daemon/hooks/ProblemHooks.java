@@ -21,12 +21,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
 /**
@@ -52,13 +50,8 @@ public final class ProblemHooks implements Feature {
   private final Supplier<List<HookConfig>> configured;
   private final String url;
   private final Map<HookConfig, Receiver> receivers = new ConcurrentHashMap<>();
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread made = new Thread(task, "hooks-of-problems");
-            made.setDaemon(true);
-            return made;
-          });
+  private final HookRun runner;
+  private final ExecutorService rounds;
   private CompletableFuture<Void> round = CompletableFuture.completedFuture(null); // of the loop
 
   /**
@@ -68,7 +61,13 @@ public final class ProblemHooks implements Feature {
    * @param url of this daemon's pages, for the links to runbooks
    */
   public ProblemHooks(
-      World world, Metrics metrics, Supplier<List<HookConfig>> configured, String url) {
+      World world,
+      HookRun runner,
+      Metrics metrics,
+      Supplier<List<HookConfig>> configured,
+      String url) {
+    this.runner = runner;
+    this.rounds = runner.threads().start("problems");
     this.world = world;
     this.metrics = metrics;
     this.configured = configured;
@@ -86,8 +85,8 @@ public final class ProblemHooks implements Feature {
             0,
             () -> {
               boolean hasHooks = !configured.get().isEmpty() || !receivers.isEmpty();
-              if (hasHooks && round.isDone() && !threads.isShutdown()) {
-                round = CompletableFuture.runAsync(check, threads);
+              if (hasHooks && round.isDone() && !rounds.isShutdown()) {
+                round = CompletableFuture.runAsync(check, rounds);
               }
             });
   }
@@ -104,8 +103,9 @@ public final class ProblemHooks implements Feature {
   /** One hook, and what it has been told. Its thread and the rounds take turns by its lock. */
   private final class Receiver {
     private final HookConfig hook;
+    private final ExecutorService thread = runner.threads().start("hooks-of-problems");
     private final ProblemTracker tracker = new ProblemTracker();
-    private final Backoff pauses = new Backoff(new SplittableRandom(), FIRST_PAUSE, MAX_PAUSE);
+    private final Backoff pauses = new Backoff(runner.threads().chance(), FIRST_PAUSE, MAX_PAUSE);
     private boolean isRunning;
     private long notBefore = world.nanoTime();
     private volatile Optional<String> failure = Optional.empty(); // of the latest run
@@ -116,10 +116,10 @@ public final class ProblemHooks implements Feature {
 
     synchronized void update(Collection<ProblemReport> present, NodeStatus node) {
       tracker.update(present, INTERVAL);
-      if (!isRunning && world.nanoTime() - notBefore >= 0) {
+      if (!isRunning && !thread.isShutdown() && world.nanoTime() - notBefore >= 0) {
         Optional<ProblemTracker.Message> message = tracker.next();
         isRunning = message.isPresent();
-        message.ifPresent(it -> threads.execute(() -> deliver(it, node)));
+        message.ifPresent(it -> thread.execute(() -> deliver(it, node)));
       }
     }
 
@@ -128,7 +128,7 @@ public final class ProblemHooks implements Feature {
       try {
         ProblemEvent event = ProblemEvent.of(message, node, url);
         long began = world.nanoTime();
-        result = HookRun.run(hook, event.environment(), event.body(), world.clock());
+        result = runner.run(hook, event.environment(), event.body());
         Hooks.count(metrics, "", OPTION, result, world.nanoTime() - began);
         LOG.log(
             result.ok() ? Level.INFO : Level.WARNING,
@@ -180,6 +180,11 @@ public final class ProblemHooks implements Feature {
   /** On the loop, so that no round begins after it. */
   @Override
   public CompletionStage<Void> stop() {
-    return CompletableFuture.runAsync(threads::shutdownNow, world.loop());
+    return CompletableFuture.runAsync(
+        () -> {
+          rounds.shutdownNow();
+          receivers.values().forEach(it -> it.thread.shutdownNow());
+        },
+        world.loop());
   }
 }

@@ -67,9 +67,7 @@ public final class FatalError {
 
   /** Ends the process after {@code limit} at the latest, even if all other threads hang. */
   public static void exitWithin(Duration limit, int code) {
-    Thread thread = new Thread(() -> haltAfter(limit, code), "exit");
-    thread.setDaemon(true);
-    thread.start();
+    Background.thread("exit", () -> haltAfter(limit, code)).start();
   }
 
   private static void haltAfter(Duration limit, int code) {

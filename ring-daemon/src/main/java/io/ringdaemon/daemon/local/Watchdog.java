@@ -25,7 +25,7 @@ public final class Watchdog {
   private final List<GarbageCollectorMXBean> collectors =
       ManagementFactory.getGarbageCollectorMXBeans();
   private final SystemdNotifier systemd = new SystemdNotifier(System.getenv());
-  private final Thread thread = new Thread(this::run, "watchdog");
+  private final Thread thread = Background.thread("watchdog", this::run);
   private volatile boolean stopped;
 
   private long lastBeat;
@@ -36,7 +36,6 @@ public final class Watchdog {
 
   public Watchdog(NettyLoop loop) {
     this.loop = loop;
-    thread.setDaemon(true);
   }
 
   public void start() {

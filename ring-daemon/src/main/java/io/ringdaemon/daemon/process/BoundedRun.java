@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.process;
 
+import io.ringdaemon.daemon.local.Background;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -74,11 +75,10 @@ public final class BoundedRun {
     private static final int LINGER_STEPS = 10;
     private final InputStream in;
     private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
-    private final Thread reader = new Thread(this, "hook-output");
+    private final Thread reader = Background.thread("hook-output", this);
 
     Output(InputStream in) {
       this.in = in;
-      reader.setDaemon(true);
       reader.start();
     }
 

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.process;
 
+import io.ringdaemon.daemon.local.Background;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -38,9 +39,7 @@ public final class Updates {
     if (File.separatorChar == '/') {
       System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
     }
-    Thread opener = new Thread(new Opener(isDaemon), "open-files");
-    opener.setDaemon(true);
-    opener.start();
+    Background.thread("open-files", new Opener(isDaemon)).start();
   }
 
   /** No lambda, because the first one costs each command some milliseconds. */

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.proof;
 
+import io.ringdaemon.daemon.local.Background;
 import io.ringdaemon.text.Failures;
 import java.io.Closeable;
 import java.io.IOException;
@@ -102,9 +103,7 @@ final class ProofSocket {
     if (selector == null) {
       Selector opened = Selector.open();
       selector = opened;
-      Thread thread = new Thread(() -> watch(opened), "proof-socket");
-      thread.setDaemon(true);
-      thread.start();
+      Background.thread("proof-socket", () -> watch(opened)).start();
     }
     Files.deleteIfExists(path); // a daemon that was killed has left it
     listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);

@@ -110,7 +110,7 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
       Options options,
       Function<RingRuntime, T> starter) {
     ChosenRing<V, T> chosen = new ChosenRing<>(node, rings, kind, options, starter);
-    NodeContext.join(node.create(chosen::begin));
+    node.threads().await(node.create(chosen::begin));
     return chosen;
   }
 
@@ -174,7 +174,8 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
             .thenRunAsync(
                 () ->
                     started =
-                        Optional.of(new Started<>(ring, runtime.member(), starter.apply(runtime))));
+                        Optional.of(new Started<>(ring, runtime.member(), starter.apply(runtime))),
+                node.threads().each("start-tables"));
     starting.whenCompleteAsync(
         (done, failure) -> {
           if (failure == null) {

@@ -7,16 +7,12 @@ import io.ringdaemon.daemon.config.MemberlistConfig.ZoneAwareRouting.Role;
 import io.ringdaemon.daemon.disk.ClockFile;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.PeersFile;
-import io.ringdaemon.gossip.mesh.memberlist.MemberlistEngine;
-import io.ringdaemon.gossip.mesh.memberlist.MemberlistEngine.Packets;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerMesh;
-import io.ringdaemon.gossip.mesh.scalecube.ScalecubeEngine;
 import io.ringdaemon.gossip.store.GossipConfig;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.metrics.Metrics;
-import io.ringdaemon.time.World;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
 import java.lang.System.Logger.Level;
@@ -33,14 +29,14 @@ public record Gossip(PeerMesh mesh, GossipKvStore store) {
       DaemonConfig config,
       long life,
       String httpAddress,
-      World world,
+      Machine machine,
       DataDir dataDir,
       List<Codec<?>> codecs,
       Metrics metrics) {
     MemberlistConfig options = config.memberlist();
     ZoneAwareRouting routing = options.zoneAwareRouting();
     MeshConfig meshConfig = config.mesh(life, httpAddress);
-    PeerMesh mesh = mesh(options, meshConfig, world, metrics, peersFile(dataDir));
+    PeerMesh mesh = machine.mesh(options, meshConfig, peersFile(dataDir));
     GossipConfig gossip =
         new GossipConfig(
             options.gossipInterval(),
@@ -51,25 +47,14 @@ public record Gossip(PeerMesh mesh, GossipKvStore store) {
             new GossipConfig.ZoneRouting(
                 routing.enabled(), meshConfig.zone(), routing.role() == Role.BRIDGE));
     return new Gossip(
-        mesh, new GossipKvStore(world, mesh, gossip, codecs, metrics, ClockFile.open(dataDir)));
-  }
-
-  private static PeerMesh mesh(
-      MemberlistConfig options,
-      MeshConfig config,
-      World world,
-      Metrics metrics,
-      PeersFile peersFile) {
-    return switch (options.engine()) {
-      case SCALECUBE -> ScalecubeEngine.mesh(config, world, metrics, peersFile);
-      case MEMBERLIST ->
-          MemberlistEngine.mesh(
-              config,
-              world,
-              metrics,
-              peersFile,
-              options.transport() == MemberlistConfig.Transport.TCP ? Packets.TCP : Packets.UDP);
-    };
+        mesh,
+        new GossipKvStore(
+            machine.world(),
+            mesh,
+            gossip,
+            codecs,
+            metrics,
+            ClockFile.open(dataDir, machine.suspendedTime())));
   }
 
   private static PeersFile peersFile(DataDir dataDir) {

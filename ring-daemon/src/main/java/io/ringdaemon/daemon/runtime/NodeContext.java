@@ -3,13 +3,14 @@ package io.ringdaemon.daemon.runtime;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.daemon.hooks.HookRun;
+import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.World;
 import io.ringdaemon.time.internal.WorkQueue;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
  * @param httpAddress as bound
  * @param gossip empty if no ring is kept by gossip
  * @param answers where answers to clients are made, so that they don't keep the loop busy
+ * @param hooks runs commands and calls webhooks
  */
 public record NodeContext(
     DaemonConfig config,
@@ -30,7 +32,9 @@ public record NodeContext(
     DataDir dataDir,
     Optional<Gossip> gossip,
     Metrics metrics,
-    ScheduledExecutorService answers) {
+    Threads threads,
+    ScheduledExecutorService answers,
+    HookRun hooks) {
 
   /** The name or IP address at which others reach this host. */
   public String host() {
@@ -63,18 +67,6 @@ public record NodeContext(
 
   /** Creates something on the loop, and waits for it. */
   public <T> T create(Supplier<T> creation) {
-    return join(CompletableFuture.supplyAsync(creation, world.loop()));
-  }
-
-  /** Waits for the result, and throws what the stage failed with. Not on the loop. */
-  public static <T> T join(CompletionStage<T> stage) {
-    try {
-      return stage.toCompletableFuture().join();
-    } catch (CompletionException failed) {
-      if (failed.getCause() instanceof RuntimeException why) {
-        throw why;
-      }
-      throw failed;
-    }
+    return threads.await(CompletableFuture.supplyAsync(creation, world.loop()));
   }
 }

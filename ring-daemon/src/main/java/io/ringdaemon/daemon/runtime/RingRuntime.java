@@ -51,7 +51,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -148,6 +147,7 @@ public final class RingRuntime {
                         options.leaderElection(),
                         member,
                         it::mayStartHooks,
+                        node.hooks(),
                         node.metrics()));
     if (!options.checks().isEmpty() && options.register()) {
       new Checks(node.world(), options.checks(), member, node.metrics()).start();
@@ -522,10 +522,9 @@ public final class RingRuntime {
         leases
             .map(LeaseService::part)
             .orElse(nothing)
-            .runAfterBoth(hooks.map(it -> it.part(MAX_HOOKS)).orElse(nothing), () -> {})
-            .toCompletableFuture()
-            .completeOnTimeout(null, MAX_WORK.toMillis(), TimeUnit.MILLISECONDS);
-    return left.runAfterBoth(worked, () -> {});
+            .runAfterBoth(hooks.map(it -> it.part(MAX_HOOKS)).orElse(nothing), () -> {});
+    return left.runAfterBoth(
+        node.threads().orDefault(worked.toCompletableFuture(), null, MAX_WORK), () -> {});
   }
 
   private void warn(Throwable failure) {

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.runtime;
 
 import io.ringdaemon.daemon.config.Secret;
 import io.ringdaemon.daemon.local.TaskFailures;
+import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.gossip.mesh.security.TlsCredentials;
 import io.ringdaemon.gossip.mesh.security.WatchedFiles;
 import io.ringdaemon.store.Backend;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -38,13 +38,11 @@ public final class StoreCredentials {
   private static final long PERIOD_SECONDS = 1;
 
   private final List<WatchedFiles<Backend>> watched = new CopyOnWriteArrayList<>();
-  private final ScheduledExecutorService checks =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "store-files");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final ScheduledExecutorService checks;
+
+  StoreCredentials(Threads threads) {
+    this.checks = threads.start("store-files");
+  }
 
   /** Loading them renews the credentials of the backend. */
   private record BackendFiles(

@@ -3,6 +3,8 @@ package io.ringdaemon.daemon.runtime;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
+import io.ringdaemon.daemon.local.RealThreads;
+import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.KvStore;
@@ -36,7 +38,7 @@ public final class Stores {
   private final Metrics metrics;
   private final KvStore memory;
   private final Function<String, ClusterTrust> trusts;
-  private final StoreCredentials credentials = new StoreCredentials();
+  private final StoreCredentials credentials;
 
   /** The mesh whose trusted time counts for all stores; empty if the host's clock does. */
   private final Optional<GossipKvStore> clock;
@@ -48,7 +50,7 @@ public final class Stores {
 
   /** {@code gossip}: there if {@link DaemonConfig#gossips}. */
   public Stores(World world, Optional<GossipKvStore> gossip, Metrics metrics) {
-    this(world, gossip, false, ring -> new ClusterTrust(), metrics);
+    this(world, RealThreads.INSTANCE, gossip, false, ring -> new ClusterTrust(), metrics);
   }
 
   /**
@@ -59,10 +61,12 @@ public final class Stores {
    */
   public Stores(
       World world,
+      Threads threads,
       Optional<GossipKvStore> gossip,
       boolean sharesTime,
       Function<String, ClusterTrust> trusts,
       Metrics metrics) {
+    this.credentials = new StoreCredentials(threads);
     this.trusts = trusts;
     this.clock = gossip.filter(any -> sharesTime);
     this.world = clock.map(GossipKvStore::world).orElse(world);

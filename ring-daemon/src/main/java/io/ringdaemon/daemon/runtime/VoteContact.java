@@ -124,15 +124,13 @@ final class VoteContact {
   private void dialOwnAddress() {
     dialing = true;
     Address own = ownAddress();
-    Thread thread =
-        new Thread(
+    node.threads()
+        .each("own-address")
+        .execute(
             () -> {
               boolean connected = canConnect(own);
               node.world().loop().execute(() -> onDialed(connected));
-            },
-            "own-address");
-    thread.setDaemon(true);
-    thread.start();
+            });
   }
 
   private void onDialed(boolean connected) {

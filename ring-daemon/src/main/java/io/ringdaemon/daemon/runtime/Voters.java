@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -53,6 +54,7 @@ public final class Voters {
       Optional<NodeLife> node) {}
 
   private final World world;
+  private final Executor lookupThreads;
   private final Mesh mesh;
   private final Address own;
   private final Map<String, List<String>> resolved = new ConcurrentHashMap<>();
@@ -60,15 +62,17 @@ public final class Voters {
   private final Map<String, Lookup> lookups =
       Collections.synchronizedMap(BoundedMap.lru(MAX_LOOKUPS));
 
-  private Voters(World world, Mesh mesh) {
-    this.world = world;
+  private Voters(NodeContext node, Mesh mesh) {
+    this.world = node.world();
+    this.lookupThreads = node.threads().each("voter-address");
     this.mesh = mesh;
     this.own = Address.canonical(mesh.self().address()).orElseThrow();
   }
 
   /** What this node has saved about a ring's voters; empty if that can't be read. Blocks. */
   public static Optional<VoteStore.Saved> saved(NodeContext node, String ring) {
-    return NodeContext.join(file(node, ring).load().exceptionally(unreadable -> Optional.empty()));
+    return node.threads()
+        .await(file(node, ring).load().exceptionally(unreadable -> Optional.empty()));
   }
 
   private static VoteFile file(NodeContext node, String ring) {
@@ -87,7 +91,7 @@ public final class Voters {
         new FirstVoters.Context(
             store.world(),
             ring,
-            new Voters(node.world(), gossip.mesh())::nodeAt,
+            new Voters(node, gossip.mesh())::nodeAt,
             gossip.store().courier(),
             file(node, store.ring()),
             promised);
@@ -105,7 +109,7 @@ public final class Voters {
       int patience,
       UnaryOperator<Courier> observed) {
     Gossip gossip = node.gossip().orElseThrow();
-    Voters voters = new Voters(node.world(), gossip.mesh());
+    Voters voters = new Voters(node, gossip.mesh());
     VoterList inFile = list(configured, gossip.mesh().self().address());
     StampedList first = promised.orElse(StampedList.configured(inFile));
     first.voters().addresses().forEach(voters::follow);
@@ -186,26 +190,22 @@ public final class Voters {
    * While a name has no address, the last ones are used: an outage of DNS must not end the lead.
    */
   private void lookUp(HostPort voter) {
-    Thread thread =
-        new Thread(
-            () -> {
-              List<String> found =
-                  HttpCall.addresses(voter.host()).stream()
-                      .map(
-                          ip ->
-                              Address.of(
-                                      ip.getHostAddress().equals(OWN_NAME) ? own.ip() : ip,
-                                      voter.port())
-                                  .toString())
-                      .toList();
-              if (!found.isEmpty()) {
-                resolved.put(voter.toString(), found);
-              }
-              world.loop().after(LOOK_UP, () -> lookUpAgain(voter));
-            },
-            "voter-address");
-    thread.setDaemon(true);
-    thread.start();
+    lookupThreads.execute(
+        () -> {
+          List<String> found =
+              HttpCall.addresses(voter.host()).stream()
+                  .map(
+                      ip ->
+                          Address.of(
+                                  ip.getHostAddress().equals(OWN_NAME) ? own.ip() : ip,
+                                  voter.port())
+                              .toString())
+                  .toList();
+          if (!found.isEmpty()) {
+            resolved.put(voter.toString(), found);
+          }
+          world.loop().after(LOOK_UP, () -> lookUpAgain(voter));
+        });
   }
 
   /** A name that stands for several nodes is no voter. */

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.work;
 
+import io.ringdaemon.daemon.local.Background;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -21,8 +22,7 @@ final class ErrorTail {
 
   /** Also writes all of it to {@code next}, and closes that. */
   ErrorTail(InputStream copy, OutputStream next) {
-    reader = new Thread(() -> read(copy, next), "command-errors");
-    reader.setDaemon(true);
+    reader = Background.thread("command-errors", () -> read(copy, next));
     reader.start();
   }
 

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.work;
 
+import io.ringdaemon.daemon.local.Background;
 import io.ringdaemon.daemon.process.CallerState;
 import io.ringdaemon.daemon.process.ProcessGroup;
 import io.ringdaemon.time.LeaseTimes;
@@ -94,12 +95,7 @@ public final class LeasedCommand implements AutoCloseable {
   private static final Duration MAX_SEARCH_PAUSE = Duration.ofMinutes(1);
 
   private static final ScheduledExecutorService SEARCHES =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "command-search");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(task -> Background.thread("command-search", task));
 
   /** The host was too busy to start the command while its lease was fresh; nothing runs. */
   public static final class NotStartedInTime extends IOException {

@@ -117,7 +117,9 @@ public final class HostChanges implements Feature {
                 .toList(),
         votes,
         unvoted,
-        reload,
+        () ->
+            CompletableFuture.supplyAsync(reload, node.threads().each("reload"))
+                .thenCompose(applied -> applied),
         () ->
             dir.write(
                 dir.resolve(RETIRED), () -> "The daemon doesn't start while this file exists.\n"));
@@ -245,8 +247,8 @@ public final class HostChanges implements Feature {
   }
 
   private CompletionStage<Response> reload(Request request, Vote vote) {
-    return CompletableFuture.supplyAsync(reload)
-        .thenCompose(applied -> applied)
+    return reload
+        .get()
         .thenCompose(
             refused ->
                 refused.isEmpty()

@@ -36,10 +36,10 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * The routes of jobs. Only a host that may run the job gets a 2xx status, so {@code curl -f} is
  * enough for a crontab.
  */
-record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
+record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, Supplier<String> uuids) {
   private static final Duration BEGIN_WAIT = Duration.ofMinutes(1);
   private static final Duration CHANGE_WAIT = Duration.ofSeconds(3);
 
@@ -238,7 +238,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
     readCaller(query, begin.getRunBuilder().setAccount(request.accountName()));
     readDueTimes(query, begin);
     if (!query.has("holder")) {
-      begin.getRunBuilder().setState(State.BEGUN).setHolder(UUID.randomUUID().toString());
+      begin.getRunBuilder().setState(State.BEGUN).setHolder(uuids.get());
     }
     return submit(
         begin,

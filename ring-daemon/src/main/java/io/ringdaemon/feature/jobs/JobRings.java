@@ -129,7 +129,8 @@ record JobRings(
                 });
     var unused =
         used.thenRun(() -> courier.ifPresent(it -> it.stopReceiving(topic)))
-            .thenApplyAsync(done -> JobRing.start(node, runtime))
+            .thenApplyAsync(
+                done -> JobRing.start(node, runtime), node.threads().each("start-tables"))
             .whenCompleteAsync(
                 (ring, failure) -> {
                   watch.cancel();

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Jobs that run on one host (docs/jobs.md). */
@@ -47,11 +48,12 @@ public final class Jobs implements Feature, SnapshotSource {
       JobErrors errors,
       JobHooks hooks,
       RefusedJobs refused,
-      GuardWatch guards) {
+      GuardWatch guards,
+      Supplier<String> uuids) {
     this.world = rings.world();
     this.self = self;
     this.rings = rings;
-    this.api = new JobApi(rings, errors, guards);
+    this.api = new JobApi(rings, errors, guards, uuids);
     this.errors = errors;
     this.hooks = hooks;
     this.refused = refused;
@@ -69,9 +71,10 @@ public final class Jobs implements Feature, SnapshotSource {
             new JobHooks(
                 started,
                 node.config().jobs(),
-                new HookThread(node.world(), "jobs", node.metrics())),
+                new HookThread(node.world(), "jobs", node.hooks(), node.metrics())),
             refused,
-            GuardWatch.of(node.config().quickFailover(), node.answers()));
+            GuardWatch.of(node.config().quickFailover(), node.answers()),
+            node.threads()::uuid);
     Fullness fullness =
         new Fullness(
             node.metrics(),

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.locks;
 
 import io.ringdaemon.command.CommandProtocol;
 import io.ringdaemon.command.Result;
+import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.internal.UnknownOutcomeException;
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockKeeper;
@@ -25,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,13 +46,16 @@ final class LockQueries {
 
   private final DaemonState service;
   private final LockService locks;
-  private final long started = System.nanoTime();
+  private final Threads threads;
+  private final long started;
   private volatile WeakReference<@Nullable Rendered> last = new WeakReference<>(null);
 
   private record Rendered(
       Object source, long second, String path, Params query, Identity caller, Response response) {}
 
-  LockQueries(DaemonState service, LockService locks) {
+  LockQueries(DaemonState service, LockService locks, Threads threads) {
+    this.threads = threads;
+    this.started = threads.nanoTime();
     this.service = service;
     this.locks = locks;
   }
@@ -223,9 +226,8 @@ final class LockQueries {
     CompletableFuture<Void> loaded = locks.loaded().toCompletableFuture();
     return loaded.isDone() && !loaded.isCompletedExceptionally()
         ? loaded
-        : loaded
-            .copy()
-            .orTimeout(HOLD_MILLIS, TimeUnit.MILLISECONDS)
+        : threads
+            .orFail(loaded.copy(), Duration.ofMillis(HOLD_MILLIS))
             .exceptionally(
                 late -> {
                   throw Failures.unwrapped(late) instanceof HttpProblem refusal
@@ -286,7 +288,7 @@ final class LockQueries {
    * It is made again after a second, because its headers say whether there is a leader.
    */
   private Response shared(Request request, Object source, Supplier<Response> answer) {
-    long second = System.nanoTime() / 1_000_000_000;
+    long second = threads.nanoTime() / 1_000_000_000;
     // A limited account sees fewer sessions than others.
     Identity caller = request.isLimited() ? request.caller().identity() : Identity.ANYBODY;
     Rendered known = last.get();
@@ -310,7 +312,7 @@ final class LockQueries {
     Duration age =
         consistent
             ? Duration.ZERO
-            : locks.sinceLeader().orElseGet(() -> Duration.ofNanos(System.nanoTime() - started));
+            : locks.sinceLeader().orElseGet(() -> Duration.ofNanos(threads.nanoTime() - started));
     return answer(view, view.index(scope), answer)
         .with(STRENGTH, locks.storeReads().isPresent() ? "advisory" : locks.strength())
         .with("X-Consul-LastContact", Long.toString(Math.max(0, age.toMillis())));

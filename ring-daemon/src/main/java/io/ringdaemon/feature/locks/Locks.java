@@ -2,6 +2,7 @@ package io.ringdaemon.feature.locks;
 
 import static io.ringdaemon.web.http.HttpHandler.now;
 
+import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.daemon.runtime.Fullness;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
@@ -22,8 +23,10 @@ import java.util.stream.Stream;
 /** Sessions and locks with Consul's API (docs/locks.md). Workers may hold locks. */
 public final class Locks implements Feature, SnapshotSource {
   private final LockService locks;
+  private final Threads threads;
 
-  Locks(LockService locks) {
+  Locks(LockService locks, Threads threads) {
+    this.threads = threads;
     this.locks = locks;
   }
 
@@ -41,7 +44,7 @@ public final class Locks implements Feature, SnapshotSource {
             locks::fullness,
             "At 100 %, plain writes are refused. Sessions and acquisitions have a reserve.",
             "Remove keys and sessions that nobody needs. Strong locks have more room if all daemons have table_log.");
-    return List.of(voted, locks.chosen(), new Locks(locks), fullness);
+    return List.of(voted, locks.chosen(), new Locks(locks, node.threads()), fullness);
   }
 
   @Override
@@ -68,9 +71,9 @@ public final class Locks implements Feature, SnapshotSource {
   @Override
   public void routes(Router router, DaemonState state) {
     LocksPage page = new LocksPage(state, locks);
-    LockQueries queries = new LockQueries(state, locks);
+    LockQueries queries = new LockQueries(state, locks, threads);
     KeyApi keys = new KeyApi(queries);
-    SessionApi sessions = new SessionApi(state, queries);
+    SessionApi sessions = new SessionApi(state, queries, threads::uuid);
     AgentApi agent = new AgentApi(state, queries);
     router
         .get("/locks", now(request -> page.show(summary().orElseThrow(), request)))

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -38,8 +39,10 @@ final class SessionApi {
 
   private final DaemonState state;
   private final LockQueries queries;
+  private final Supplier<String> uuids;
 
-  SessionApi(DaemonState state, LockQueries queries) {
+  SessionApi(DaemonState state, LockQueries queries, Supplier<String> uuids) {
+    this.uuids = uuids;
     this.state = state;
     this.queries = queries;
   }
@@ -47,7 +50,7 @@ final class SessionApi {
   CompletionStage<Response> create(Request request) {
     LockQueries.checkDatacenter(request.query());
     Session session = session(request);
-    String id = SessionIds.create(request);
+    String id = SessionIds.create(request, uuids.get());
     return queries
         .submit(request, new LockCommand.CreateSession(id, session))
         .thenApply(

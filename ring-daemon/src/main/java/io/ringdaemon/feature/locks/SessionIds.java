@@ -14,8 +14,8 @@ final class SessionIds {
 
   private SessionIds() {}
 
-  static String create(Request request) {
-    String random = UUID.randomUUID().toString();
+  /** {@code random}: a new UUID. */
+  static String create(Request request, String random) {
     return request.accountName().isEmpty()
         ? random
         : random.substring(0, LAST_GROUP) + ownerGroup(request);

@@ -23,13 +23,13 @@ import io.ringdaemon.web.http.IfMatch;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import java.math.BigDecimal;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -107,11 +107,18 @@ final class PoolApi {
 
   private final Supplier<PoolRing> ring;
   private final WorkerApi requests;
+  private final LongSupplier editIds;
   private final String self;
   private final boolean workersMayCreate;
 
   /** {@code ring} throws a problem if this node has no pools. */
-  PoolApi(Supplier<PoolRing> ring, WorkerApi requests, String self, boolean workersMayCreate) {
+  PoolApi(
+      Supplier<PoolRing> ring,
+      WorkerApi requests,
+      String self,
+      boolean workersMayCreate,
+      LongSupplier editIds) {
+    this.editIds = editIds;
     this.ring = ring;
     this.requests = requests;
     this.self = self;
@@ -312,7 +319,7 @@ final class PoolApi {
     PoolEdit edit = body.edit().toBuilder().setForce(force).build();
     int restarted = edit.getVerb() == PoolEdit.Verb.RESTART ? edit.getItemsCount() : 0;
     PoolRequest.Builder change =
-        conditional(request, body.ifMatch()).setEditId(new SecureRandom().nextLong());
+        conditional(request, body.ifMatch()).setEditId(editIds.getAsLong());
     return submit(
         body.hasOnlySettings() ? change.setConfigure(edit.getSettings()) : change.setEdit(edit),
         result -> changed(request, result, restarted));
@@ -322,7 +329,7 @@ final class PoolApi {
   CompletionStage<Response> pause(Request request, boolean paused) {
     return submit(
         conditional(request, Optional.empty())
-            .setEditId(new SecureRandom().nextLong())
+            .setEditId(editIds.getAsLong())
             .setConfigure(PoolSettings.newBuilder().setPaused(paused)),
         result ->
             Json.response(

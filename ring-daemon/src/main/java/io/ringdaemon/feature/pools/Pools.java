@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -49,12 +50,13 @@ public final class Pools implements Feature, SnapshotSource {
       Supplier<String> host,
       Executor answers,
       PoolsConfig config,
-      GuardWatch guards) {
+      GuardWatch guards,
+      LongSupplier editIds) {
     this.source = source;
     this.self = self;
     this.workers = new WorkerApi(new PoolWorkers(), source, self, host, answers, config);
     this.guards = guards;
-    this.api = new PoolApi(source, workers, self, config.workersMayCreate());
+    this.api = new PoolApi(source, workers, self, config.workersMayCreate(), editIds);
     this.pages = new PoolPages(source);
   }
 
@@ -65,7 +67,8 @@ public final class Pools implements Feature, SnapshotSource {
         node::host,
         node.answers(),
         node.config().pools(),
-        GuardWatch.of(node.config().quickFailover(), node.answers()));
+        GuardWatch.of(node.config().quickFailover(), node.answers()),
+        () -> node.threads().chance().nextLong());
   }
 
   private PoolRing ring() {

@@ -7,6 +7,7 @@ import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Signals;
 import io.ringdaemon.daemon.console.Ticker;
+import io.ringdaemon.daemon.local.Background;
 import io.ringdaemon.daemon.work.LeasedCommand;
 import io.ringdaemon.daemon.work.Moment;
 import io.ringdaemon.daemon.work.Renewal;
@@ -178,9 +179,7 @@ final class RegisteredProgram {
 
   private void change(InstanceState next, String why) {
     if (renewer.change(next, why)) {
-      Thread thread = new Thread(renewer::sendNow, "change");
-      thread.setDaemon(true);
-      thread.start();
+      Background.thread("change", renewer::sendNow).start();
       say.accept(
           "%s is %s in the ring %s%s."
               .formatted(

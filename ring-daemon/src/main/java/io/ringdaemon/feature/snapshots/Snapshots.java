@@ -2,6 +2,7 @@ package io.ringdaemon.feature.snapshots;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.command.Result;
+import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.daemon.runtime.LostTables;
 import io.ringdaemon.daemon.runtime.SnapshotSource;
 import io.ringdaemon.daemon.runtime.SnapshotSource.Place;
@@ -25,6 +26,7 @@ import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -34,7 +36,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -46,7 +47,7 @@ public final class Snapshots implements Feature {
 
   private static final List<String> FIELDS =
       List.of("action", "ring", "transfer", "step", "replace", "more", "last", "data");
-  private static final long MAX_WAIT_SECONDS = 5;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
   private record PlacesJson(
       List<PlaceJson> tables, String cluster, List<String> losses, boolean poolSettings) {}
@@ -57,14 +58,21 @@ public final class Snapshots implements Feature {
       boolean more, Map<String, String> effects, Map<String, Long> versions, String data) {}
 
   private final World world;
+  private final Threads threads;
   private final Executor answers;
   private final List<SnapshotSource> sources;
   private final Optional<Place> epochs;
   private final Optional<LostTables> lost;
 
   /** Comes after the {@code features} that have data. */
-  public Snapshots(World world, Executor answers, List<RingMember> rings, List<Feature> features) {
+  public Snapshots(
+      World world,
+      Threads threads,
+      Executor answers,
+      List<RingMember> rings,
+      List<Feature> features) {
     this.world = world;
+    this.threads = threads;
     this.answers = answers;
     this.lost =
         features.stream()
@@ -133,13 +141,13 @@ public final class Snapshots implements Feature {
                         && body.text("ring").orElse(it.ring()).equals(it.ring()))
             .findFirst()
             .orElseThrow(() -> HttpProblem.notFound("This daemon has no such table in that ring."));
-    return WorkQueue.of(world.loop())
-        .submit(
-            Ticket.of(Lane.OPERATIONS).withBytes(step.getSerializedSize()),
-            request.clientHasGone(),
-            () -> place.port().submit(step))
-        .orTimeout(MAX_WAIT_SECONDS, TimeUnit.SECONDS)
-        .thenApplyAsync(Snapshots::response, answers);
+    var result =
+        WorkQueue.of(world.loop())
+            .submit(
+                Ticket.of(Lane.OPERATIONS).withBytes(step.getSerializedSize()),
+                request.clientHasGone(),
+                () -> place.port().submit(step));
+    return threads.orFail(result, MAX_WAIT).thenApplyAsync(Snapshots::response, answers);
   }
 
   private static SnapshotRequest.Builder parse(JsonBody body) {

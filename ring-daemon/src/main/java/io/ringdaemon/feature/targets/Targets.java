@@ -2,6 +2,7 @@ package io.ringdaemon.feature.targets;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
+import io.ringdaemon.daemon.local.Background;
 import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
@@ -65,12 +66,7 @@ public final class Targets implements Feature {
    * each URL has its own while it is read, so that a slow source delays nothing else.
    */
   public static Feature start(NodeContext node, Map<String, RingRuntime> rings) {
-    ThreadFactory factory =
-        task -> {
-          Thread thread = new Thread(task, "targets");
-          thread.setDaemon(true);
-          return thread;
-        };
+    ThreadFactory factory = task -> Background.thread("targets", task);
     ScheduledExecutorService threads = Executors.newScheduledThreadPool(2, factory);
     AtomicLong memory = new AtomicLong(Heap.FOR_LIMITS / 4);
     List<TargetList> lists = new ArrayList<>();

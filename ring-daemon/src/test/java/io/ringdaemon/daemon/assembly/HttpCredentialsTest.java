@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.config.HttpFiles;
+import io.ringdaemon.daemon.local.RealThreads;
 import io.ringdaemon.gossip.mesh.security.WatchedFiles;
 import io.ringdaemon.metrics.Metrics;
 import java.nio.file.Files;
@@ -26,7 +27,11 @@ class HttpCredentialsTest {
     Files.writeString(file, "secret");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
     HttpCredentials credentials =
-        new HttpCredentials(Defaults.CONFIG.server().files(), () -> Set.of(file), Metrics.noop());
+        new HttpCredentials(
+            Defaults.CONFIG.server().files(),
+            () -> Set.of(file),
+            RealThreads.INSTANCE,
+            Metrics.noop());
     try {
       return credentials.alerts(Instant.EPOCH);
     } finally {
@@ -43,7 +48,8 @@ class HttpCredentialsTest {
     Path one = Files.writeString(folder.resolve("one"), "reader anonymous\n");
     Path other = Files.writeString(folder.resolve("other"), "reader anonymous\n");
     AtomicInteger changes = new AtomicInteger();
-    HttpCredentials credentials = new HttpCredentials(accounts(one), Set::of, Metrics.noop());
+    HttpCredentials credentials =
+        new HttpCredentials(accounts(one), Set::of, RealThreads.INSTANCE, Metrics.noop());
     try {
       credentials.listen(changes::incrementAndGet);
       credentials.use(WatchedFiles.read(accounts(one)));
@@ -59,7 +65,8 @@ class HttpCredentialsTest {
   void accountsThatAreEditedAreInUseAfterTheNextCheck() throws Exception {
     Path file = Files.writeString(folder.resolve("accounts"), "reader anonymous\n");
     AtomicInteger changes = new AtomicInteger();
-    HttpCredentials credentials = new HttpCredentials(accounts(file), Set::of, Metrics.noop());
+    HttpCredentials credentials =
+        new HttpCredentials(accounts(file), Set::of, RealThreads.INSTANCE, Metrics.noop());
     try {
       credentials.listen(changes::incrementAndGet);
       for (int i = 1; i <= 3; i++) {
@@ -82,7 +89,8 @@ class HttpCredentialsTest {
     Files.writeString(second.resolve("auth"), previous + "worker token a new-0123456789abc\n");
     Path data = Files.createSymbolicLink(folder.resolve("..data"), first);
     Path file = Files.createSymbolicLink(folder.resolve("auth"), data.resolve("auth"));
-    HttpCredentials credentials = new HttpCredentials(accounts(file), Set::of, Metrics.noop());
+    HttpCredentials credentials =
+        new HttpCredentials(accounts(file), Set::of, RealThreads.INSTANCE, Metrics.noop());
     try {
       Files.delete(data);
       Files.createSymbolicLink(data, second);
@@ -98,7 +106,8 @@ class HttpCredentialsTest {
   void aFileThatIsPutBackAsItWasIsMended() throws Exception {
     Path file = Files.writeString(folder.resolve("accounts"), "reader anonymous\n");
     FileTime date = Files.getLastModifiedTime(file);
-    HttpCredentials credentials = new HttpCredentials(accounts(file), Set::of, Metrics.noop());
+    HttpCredentials credentials =
+        new HttpCredentials(accounts(file), Set::of, RealThreads.INSTANCE, Metrics.noop());
     try {
       Files.writeString(file, "nonsense");
       credentials.check();
@@ -119,7 +128,11 @@ class HttpCredentialsTest {
   void theAlertAboutAReadableSecretFollowsItsPermissions() throws Exception {
     Path file = Files.writeString(folder.resolve("gossip.keys"), "secret");
     HttpCredentials credentials =
-        new HttpCredentials(Defaults.CONFIG.server().files(), () -> Set.of(file), Metrics.noop());
+        new HttpCredentials(
+            Defaults.CONFIG.server().files(),
+            () -> Set.of(file),
+            RealThreads.INSTANCE,
+            Metrics.noop());
     try {
       for (String mode : List.of("rw-r--r--", "rw-------", "rw-r--r--")) {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));

@@ -7,6 +7,7 @@ import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.ringdaemon.LoneNode;
+import io.ringdaemon.daemon.local.RealThreads;
 import io.ringdaemon.daemon.runtime.EtcdClustersTest;
 import io.ringdaemon.feature.drain.DrainTest;
 import io.ringdaemon.feature.elections.ElectionsTest;
@@ -99,7 +100,9 @@ final class OpenApiTest {
           .with(JobsTest.feature(NODE))
           .with(DrainTest.feature(NODE))
           .with(HostChangesTest.feature(NODE))
-          .with(new Snapshots(NODE.world, Runnable::run, List.of(NODE.member), List.of()))
+          .with(
+              new Snapshots(
+                  NODE.world, RealThreads.INSTANCE, Runnable::run, List.of(NODE.member), List.of()))
           .with(RegistrationsTest.feature(NODE))
           .with(etcd)
           .with(pools)

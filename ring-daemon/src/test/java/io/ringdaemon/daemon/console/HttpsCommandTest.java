@@ -14,6 +14,7 @@ import io.ringdaemon.web.http.Gate;
 import io.ringdaemon.web.http.HttpLimits;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.HttpServer;
+import io.ringdaemon.web.http.PlainHttp;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
@@ -71,10 +72,10 @@ class HttpsCommandTest {
     Router router =
         new Router(
                 CsrfGuard.anyHost(),
-                new Gate(() -> loaded.accounts(), metrics),
+                new Gate(() -> loaded.accounts(), metrics, PlainHttp.TIMERS),
                 HttpsCommandTest::problem,
                 metrics,
-                System::nanoTime)
+                PlainHttp.TIMERS)
             .get("/version", request -> Response.json(200, "{\"release\":\"1\"}").now())
             .get("/api/v1/rings", request -> Response.json(200, "{\"rings\":[]}").now())
             .on(

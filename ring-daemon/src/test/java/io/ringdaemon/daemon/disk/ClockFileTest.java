@@ -18,17 +18,17 @@ class ClockFileTest {
   void onlyAWholeFileIsUsed(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("clock");
     try (DataDir dir = DataDir.open(folder, new VirtualTime(1).node())) {
-      assertThat(ClockFile.open(dir).atStart()).isEmpty();
+      assertThat(ClockFile.open(dir, () -> 0).atStart()).isEmpty();
       Files.writeString(file, ClockFile.line(SAVED));
-      assertThat(ClockFile.open(dir).atStart()).contains(SAVED);
+      assertThat(ClockFile.open(dir, () -> 0).atStart()).contains(SAVED);
       byte[] whole = Files.readAllBytes(file);
       for (int i = 0; i < whole.length; i++) {
         byte[] flipped = whole.clone();
         flipped[i] ^= 1;
         Files.write(file, flipped);
-        assertThat(ClockFile.open(dir).atStart()).as("flipped at %d", i).isEmpty();
+        assertThat(ClockFile.open(dir, () -> 0).atStart()).as("flipped at %d", i).isEmpty();
         Files.write(file, Arrays.copyOf(whole, i));
-        assertThat(ClockFile.open(dir).atStart()).as("cut off at %d", i).isEmpty();
+        assertThat(ClockFile.open(dir, () -> 0).atStart()).as("cut off at %d", i).isEmpty();
       }
       assertThat(dir.kept().has(KeptFiles.Kind.DAMAGED, file)).isTrue();
     }

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.daemon.local.NettyLoop;
+import io.ringdaemon.daemon.local.RealThreads;
 import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.job.JobEntry;
 import io.ringdaemon.job.JobTable;
@@ -61,7 +62,7 @@ class TableLogFilesTest {
     if (dir != null) {
       dir.close();
     }
-    dir = DataDir.open(folder, loop, hasLogs);
+    dir = DataDir.open(folder, loop, RealThreads.INSTANCE, hasLogs);
     file = open();
   }
 

@@ -14,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +37,7 @@ class HookRunTest {
   private Result command(Duration timeout, String script) {
     HookConfig hook =
         new HookConfig("", List.of("sh", "-c", script), "", HookConfig.Format.AUTO, timeout, 0);
-    return HookRun.run(hook, Map.of("LEADER_EPOCH", "7"), EVENT, InstantSource.system());
+    return RealHooks.RUN.run(hook, Map.of("LEADER_EPOCH", "7"), EVENT);
   }
 
   private Result command(String script) {
@@ -89,7 +88,7 @@ class HookRunTest {
     HookConfig hook =
         new HookConfig(
             "", List.of("/no/such/hook"), "", HookConfig.Format.AUTO, Duration.ofSeconds(30), 0);
-    Result result = HookRun.run(hook, Map.of(), EVENT, InstantSource.system());
+    Result result = RealHooks.RUN.run(hook, Map.of(), EVENT);
     assertThat(result.kind()).isEqualTo(Kind.FAILED);
     assertThat(result.detail()).contains("/no/such/hook");
   }
@@ -125,8 +124,7 @@ class HookRunTest {
       HookConfig hook =
           new HookConfig(
               "", List.of(), url(server), HookConfig.Format.AUTO, Duration.ofSeconds(30), 3);
-      assertThat(HookRun.run(hook, Map.of(), EVENT, InstantSource.system()))
-          .isEqualTo(new Result(Kind.OK, ""));
+      assertThat(RealHooks.RUN.run(hook, Map.of(), EVENT)).isEqualTo(new Result(Kind.OK, ""));
       assertThat(posted.get()).isEqualTo("{\"epoch\":7,\"text\":\"It leads.\"}");
       assertThat(asked.get()).isEqualTo(2);
     } finally {
@@ -141,14 +139,12 @@ class HookRunTest {
       String url = "http://127.0.0.1:" + silent.getLocalPort() + "/hook";
       HookConfig hook =
           new HookConfig("", List.of(), url, HookConfig.Format.AUTO, Duration.ofMillis(300), 0);
-      assertThat(HookRun.run(hook, Map.of(), EVENT, InstantSource.system()).kind())
-          .isEqualTo(Kind.TIMEOUT);
+      assertThat(RealHooks.RUN.run(hook, Map.of(), EVENT).kind()).isEqualTo(Kind.TIMEOUT);
     }
     String nowhere = "http://127.0.0.1:" + FreePorts.one() + "/hook";
     HookConfig hook =
         new HookConfig("", List.of(), nowhere, HookConfig.Format.AUTO, Duration.ofSeconds(30), 1);
-    assertThat(HookRun.run(hook, Map.of(), EVENT, InstantSource.system()).kind())
-        .isEqualTo(Kind.FAILED);
+    assertThat(RealHooks.RUN.run(hook, Map.of(), EVENT).kind()).isEqualTo(Kind.FAILED);
   }
 
   private static HttpServer server() throws Exception {

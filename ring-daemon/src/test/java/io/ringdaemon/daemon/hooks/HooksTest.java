@@ -76,7 +76,9 @@ class HooksTest {
     loop.execute(
         () -> {
           member = LoneMember.start(loop.world(), store);
-          hooks = new Hooks(loop.world(), config, member, epoch -> mayStart, Metrics.noop());
+          hooks =
+              new Hooks(
+                  loop.world(), config, member, epoch -> mayStart, RealHooks.RUN, Metrics.noop());
         });
     loop.until("it leads", () -> member != null && member.election().orElseThrow().leads());
   }

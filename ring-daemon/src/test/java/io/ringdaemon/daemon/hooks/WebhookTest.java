@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -34,7 +33,7 @@ class WebhookTest {
   }
 
   private static Result send(HookConfig hook, String text) {
-    return HookRun.once(hook, Map.of(), event(text), InstantSource.system());
+    return RealHooks.RUN.once(hook, Map.of(), event(text));
   }
 
   private static List<List<String>> shownInChats(String text) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.LoneNode;
 import io.ringdaemon.daemon.disk.CheckedLines;
 import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.daemon.local.RealThreads;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.metrics.Metrics;
@@ -36,12 +37,22 @@ public class EtcdClustersTest {
 
   /** Its endpoint answers with the ID b. */
   public static Feature feature(LoneNode node, Path folder) {
-    DataDir dir = DataDir.open(folder.resolve("etcd"), node.world.loop(), false);
+    DataDir dir = DataDir.open(folder.resolve("etcd"), node.world.loop());
     var clusters =
         new EtcdClusters(new CheckedLines(dir, dir.resolve("ids")), "", node.world::nanoTime);
     clusters.trustFor("default").onAnswer("etcd:2379", NEW, true);
     var context =
-        new NodeContext(null, null, "", node.world, dir, Optional.empty(), Metrics.noop(), null);
+        new NodeContext(
+            null,
+            null,
+            "",
+            node.world,
+            dir,
+            Optional.empty(),
+            Metrics.noop(),
+            RealThreads.INSTANCE,
+            null,
+            null);
     return node.create(() -> clusters.start(context));
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.daemon.TwoAddresses;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.PeersFile;
+import io.ringdaemon.daemon.local.RealThreads;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
 import io.ringdaemon.gossip.mesh.scalecube.ScalecubeEngine;
 import io.ringdaemon.gossip.store.GossipConfig;
@@ -62,7 +63,17 @@ class VotersTest {
     var gossip = Optional.of(new Gossip(mesh, values));
     World world = new World(still.clock(), loop, still.chance());
     var node =
-        new NodeContext(null, mesh.self().id(), "", world, dir, gossip, Metrics.noop(), null);
+        new NodeContext(
+            null,
+            mesh.self().id(),
+            "",
+            world,
+            dir,
+            gossip,
+            Metrics.noop(),
+            RealThreads.INSTANCE,
+            null,
+            null);
     var store =
         new RingStore("ring", "ring", null, null, still, Optional.empty(), Optional.empty());
     return Voters.start(

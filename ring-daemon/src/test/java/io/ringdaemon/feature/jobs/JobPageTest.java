@@ -52,10 +52,11 @@ class JobPageTest {
   void aReaderSeesNeitherErrorsNorButtons() {
     fail("", "secret");
     var metrics = new PrometheusMetrics();
-    var gate = new Gate(() -> Accounts.parse("accounts", "reader anonymous"), metrics);
+    var gate =
+        new Gate(() -> Accounts.parse("accounts", "reader anonymous"), metrics, PlainHttp.TIMERS);
 
     var answer =
-        WebRoutes.of(site.service, metrics, CsrfGuard.anyHost(), gate)
+        WebRoutes.of(site.service, metrics, CsrfGuard.anyHost(), gate, PlainHttp.TIMERS)
             .handle(PlainHttp.request("GET", PAGE, Map.of("accept", "text/html"), "", "192.0.2.1"));
 
     assertThat(TextResponse.of(answer.toCompletableFuture().join()).body())

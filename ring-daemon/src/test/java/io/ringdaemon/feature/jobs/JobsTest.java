@@ -8,6 +8,8 @@ import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.config.JobsConfig;
 import io.ringdaemon.daemon.hooks.EventHooks;
 import io.ringdaemon.daemon.hooks.HookThread;
+import io.ringdaemon.daemon.hooks.RealHooks;
+import io.ringdaemon.daemon.local.RealThreads;
 import io.ringdaemon.daemon.work.GuardWatch;
 import io.ringdaemon.job.JobEntry;
 import io.ringdaemon.job.JobMember;
@@ -46,7 +48,12 @@ public class JobsTest {
   private static Feature feature(
       World world, KvStore store, RingMember ring, JobMember member, JobsConfig hooks) {
     return feature(
-        world, store, ring, member, hooks, new HookThread(world, "jobs", Metrics.noop()));
+        world,
+        store,
+        ring,
+        member,
+        hooks,
+        new HookThread(world, "jobs", RealHooks.RUN, Metrics.noop()));
   }
 
   static Feature feature(
@@ -72,7 +79,8 @@ public class JobsTest {
         new JobErrors(world, LoneMember.NODE.name(), Optional.empty(), Optional.empty()),
         new JobHooks(rings, hooks, runner),
         new RefusedJobs(world::nanoTime, ""),
-        new GuardWatch(false, (pause, task) -> {}));
+        new GuardWatch(false, (pause, task) -> {}),
+        RealThreads.INSTANCE::uuid);
   }
 
   @Test

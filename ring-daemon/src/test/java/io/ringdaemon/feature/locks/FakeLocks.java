@@ -1,6 +1,7 @@
 package io.ringdaemon.feature.locks;
 
 import io.ringdaemon.command.Result;
+import io.ringdaemon.daemon.local.RealThreads;
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockRules;
@@ -99,7 +100,7 @@ public final class FakeLocks implements LockService {
   public Optional<String> saveFailure = Optional.empty();
 
   public Feature feature() {
-    return new Locks(this);
+    return new Locks(this, RealThreads.INSTANCE);
   }
 
   @Override

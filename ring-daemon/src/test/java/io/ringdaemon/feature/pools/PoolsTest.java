@@ -9,6 +9,7 @@ import io.ringdaemon.LoneNode;
 import io.ringdaemon.client.ItemTask;
 import io.ringdaemon.client.Worker;
 import io.ringdaemon.daemon.config.PoolsConfig;
+import io.ringdaemon.daemon.local.RealThreads;
 import io.ringdaemon.daemon.work.GuardWatch;
 import io.ringdaemon.feature.workers.LonePools;
 import io.ringdaemon.web.FakeService;
@@ -45,7 +46,8 @@ public class PoolsTest {
         () -> "192.0.2.1",
         Runnable::run,
         new PoolsConfig(false, Duration.ZERO, List.of(), false),
-        new GuardWatch(false, (pause, task) -> {}));
+        new GuardWatch(false, (pause, task) -> {}),
+        RealThreads.INSTANCE.chance()::nextLong);
   }
 
   private static Worker.Builder worker(Site site, String pool) {

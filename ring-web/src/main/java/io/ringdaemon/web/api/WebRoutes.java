@@ -13,6 +13,7 @@ import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
+import io.ringdaemon.web.http.Timers;
 import io.ringdaemon.web.page.DocsPage;
 import io.ringdaemon.web.page.PageRoutes;
 import io.ringdaemon.web.page.PartitionRoutes;
@@ -26,8 +27,8 @@ import java.util.stream.Stream;
  *
  * <pre>{@code
  * var metrics = new PrometheusMetrics();            // first: the rules count there
- * var gate = new Gate(accounts, metrics);
- * var routes = WebRoutes.of(service, metrics, CsrfGuard.onlyHosts(names), gate);
+ * var gate = new Gate(accounts, metrics, timers);
+ * var routes = WebRoutes.of(service, metrics, CsrfGuard.onlyHosts(names), gate, timers);
  * new HttpServer(routes, metrics, HttpLimits.DEFAULTS, tls).start(host, port);
  * }</pre>
  */
@@ -35,10 +36,11 @@ public final class WebRoutes {
   private WebRoutes() {}
 
   /** All routes; also registers the gauges of the rings, so only once per {@code metrics}. */
-  public static Router of(Service service, PrometheusMetrics metrics, CsrfGuard guard, Gate gate) {
+  public static Router of(
+      Service service, PrometheusMetrics metrics, CsrfGuard guard, Gate gate, Timers timers) {
     metrics.watch(service);
     ErrorPage errors = new ConsulDialect(new Problems(service));
-    Router router = new Router(guard, gate, errors, metrics, System::nanoTime);
+    Router router = new Router(guard, gate, errors, metrics, timers);
     PageRoutes pages = new PageRoutes(service);
     PartitionRoutes partitions = new PartitionRoutes(service);
     pages(router, service, pages, partitions);

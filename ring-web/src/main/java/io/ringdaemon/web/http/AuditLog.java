@@ -5,10 +5,8 @@ import io.ringdaemon.text.Printable;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Logs each request that can change something, whether it succeeded or not, as one line to the
@@ -30,10 +28,6 @@ final class AuditLog {
 
   /** Requests that failed within the last minute, by address. */
   private final Map<String, Integer> failed = new ConcurrentHashMap<>();
-
-  AuditLog() {
-    this(CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES));
-  }
 
   /** {@code afterOneMinute} runs each task one minute after it was submitted. */
   AuditLog(Executor afterOneMinute) {

@@ -2,6 +2,7 @@ package io.ringdaemon.web.http;
 
 import io.ringdaemon.metrics.Metrics;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -10,11 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -50,23 +48,15 @@ public final class Gate {
 
   private final Supplier<Accounts> accounts;
   private final Metrics metrics;
-  private final LongFunction<Executor> afterMillis;
+  private final Timers timers;
   private final AtomicInteger pendingRefusals = new AtomicInteger();
   private final Map<String, Integer> pendingByAddress = new ConcurrentHashMap<>();
 
   /** {@code accounts} is called for each request, so that accounts can change at runtime. */
-  public Gate(Supplier<Accounts> accounts, Metrics metrics) {
-    this(
-        accounts,
-        metrics,
-        delay -> CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS));
-  }
-
-  /** {@code afterMillis} returns an executor that runs tasks after a delay in milliseconds. */
-  Gate(Supplier<Accounts> accounts, Metrics metrics, LongFunction<Executor> afterMillis) {
+  public Gate(Supplier<Accounts> accounts, Metrics metrics, Timers timers) {
     this.accounts = accounts;
     this.metrics = metrics;
-    this.afterMillis = afterMillis;
+    this.timers = timers;
     Stream.of("token", "password", "other", "role", "busy").forEach(this::counter);
   }
 
@@ -200,7 +190,7 @@ public final class Gate {
           log.log(System.Logger.Level.DEBUG, "login refused reason={0}", reason);
           throw challenge(kind == Credential.PASSWORD ? UNKNOWN_PASSWORD : "Unknown token.");
         },
-        afterMillis.apply(delay));
+        timers.after(Duration.ofMillis(delay)));
   }
 
   private HttpProblem busy() {

@@ -6,6 +6,7 @@ import io.ringdaemon.metrics.Latency;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.internal.OverloadedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -156,7 +157,7 @@ public final class Router implements HttpHandler {
   private final Gate gate;
   private final ErrorPage errors;
   private final Metrics metrics;
-  private final AuditLog audit = new AuditLog();
+  private final AuditLog audit;
   private final List<Route> routes = new ArrayList<>(); // by sort key
   private final Map<List<String>, Route> routesByPattern = new HashMap<>();
   private final Map<String, Consumer<Request>> checksOfLimited = new HashMap<>(); // by route
@@ -164,9 +165,9 @@ public final class Router implements HttpHandler {
   private volatile Match last = new Match("?", List.of(), Optional.empty()); // no path has "?"
   private final Route noRoute = new Route(List.of());
 
-  public Router(
-      CsrfGuard guard, Gate gate, ErrorPage errors, Metrics metrics, LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
+  public Router(CsrfGuard guard, Gate gate, ErrorPage errors, Metrics metrics, Timers timers) {
+    this.nanoTime = timers::nanoTime;
+    this.audit = new AuditLog(timers.after(Duration.ofMinutes(1)));
     this.guard = guard;
     this.gate = gate;
     this.errors = errors;

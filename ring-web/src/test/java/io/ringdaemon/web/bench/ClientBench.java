@@ -94,7 +94,9 @@ final class ClientBench {
     var metrics = new PrometheusMetrics();
     HttpServer server =
         PlainHttp.server(
-            WebRoutes.of(service, metrics, CsrfGuard.anyHost(), PlainHttp.gate(metrics)), metrics);
+            WebRoutes.of(
+                service, metrics, CsrfGuard.anyHost(), PlainHttp.gate(metrics), PlainHttp.TIMERS),
+            metrics);
     int port = server.start("127.0.0.1", 0).toCompletableFuture().join().getPort();
     String url = "http://127.0.0.1:" + port;
     try {

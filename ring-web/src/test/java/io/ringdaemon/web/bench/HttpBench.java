@@ -65,7 +65,9 @@ public final class HttpBench {
     service.with(Views.ring("default", 3, Views.many("pod", 100, 128, "a", "b", "c")), "pod-0001");
     HttpServer server =
         PlainHttp.server(
-            WebRoutes.of(service, metrics, CsrfGuard.anyHost(), PlainHttp.gate(metrics)), metrics);
+            WebRoutes.of(
+                service, metrics, CsrfGuard.anyHost(), PlainHttp.gate(metrics), PlainHttp.TIMERS),
+            metrics);
     int ours = server.start("127.0.0.1", 0).toCompletableFuture().join().getPort();
     try {
       throughput(rounds, seconds, bare, ours);

@@ -101,7 +101,12 @@ final class BrowserTest {
     PrometheusMetrics metrics = new PrometheusMetrics();
     server =
         PlainHttp.server(
-            WebRoutes.of(service, metrics, CsrfGuard.anyHost(), new Gate(() -> accounts, metrics)),
+            WebRoutes.of(
+                service,
+                metrics,
+                CsrfGuard.anyHost(),
+                new Gate(() -> accounts, metrics, PlainHttp.TIMERS),
+                PlainHttp.TIMERS),
             metrics);
     InetSocketAddress address =
         server.start("127.0.0.1", port).toCompletableFuture().get(10, TimeUnit.SECONDS);

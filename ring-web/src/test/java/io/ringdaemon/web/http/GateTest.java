@@ -36,10 +36,10 @@ final class GateTest {
   private final Router router =
       new Router(
               CsrfGuard.anyHost(),
-              new Gate(() -> accounts, metrics),
+              new Gate(() -> accounts, metrics, PlainHttp.TIMERS),
               PlainHttp.ERRORS,
               metrics,
-              System::nanoTime)
+              PlainHttp.TIMERS)
           .post("/v1/change", request -> Response.text(200, request.actor()).now())
           .get("/look", request -> Response.text(200, request.actor()).now())
           .on("GET", "/live", Access.OPEN, request -> Response.text(200, "live").now())

@@ -20,7 +20,7 @@ final class LoginTest {
           .formatted(READ, CHANGE);
 
   private Accounts accounts = Accounts.parse("accounts", LINES);
-  private final Gate gate = new Gate(() -> accounts, Metrics.noop());
+  private final Gate gate = new Gate(() -> accounts, Metrics.noop(), PlainHttp.TIMERS);
 
   private static Request request(String authorization, String... certificate) {
     return Request.of(

@@ -13,15 +13,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /** HTTP without credentials and TLS, for tests. */
 public final class PlainHttp {
   private static final HttpLimits USUAL = HttpLimits.DEFAULTS;
 
+  public static final Timers TIMERS =
+      new Timers() {
+        @Override
+        public long nanoTime() {
+          return System.nanoTime();
+        }
+
+        @Override
+        public Executor after(Duration delay) {
+          return CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS);
+        }
+      };
+
   private PlainHttp() {}
 
   public static Gate gate(Metrics metrics) {
-    return new Gate(() -> Accounts.NOT_NEEDED, metrics);
+    return new Gate(() -> Accounts.NOT_NEEDED, metrics, TIMERS);
   }
 
   /** A request for {@code target}, a path with or without a query, from the address remote. */
@@ -73,7 +88,7 @@ public final class PlainHttp {
   }
 
   static Router router(Metrics metrics) {
-    return new Router(CsrfGuard.anyHost(), gate(metrics), ERRORS, metrics, System::nanoTime);
+    return new Router(CsrfGuard.anyHost(), gate(metrics), ERRORS, metrics, TIMERS);
   }
 
   public static HttpServer server(HttpHandler handler, Metrics metrics) {

@@ -37,7 +37,7 @@ final class RequestMemoryTest {
 
   private EmbeddedServer server(Gate gate) {
     Router router =
-        new Router(CsrfGuard.anyHost(), gate, PlainHttp.ERRORS, Metrics.noop(), System::nanoTime)
+        new Router(CsrfGuard.anyHost(), gate, PlainHttp.ERRORS, Metrics.noop(), PlainHttp.TIMERS)
             .on("GET", "/", Access.OPEN, request -> Response.text(200, "hello").now())
             .get("/late", request -> later())
             .post("/late", request -> later());
@@ -204,7 +204,7 @@ final class RequestMemoryTest {
 
   @Test
   void bodiesOfStrangersAreNotRead() {
-    EmbeddedServer closed = server(new Gate(() -> accounts, Metrics.noop()));
+    EmbeddedServer closed = server(new Gate(() -> accounts, Metrics.noop(), PlainHttp.TIMERS));
     EmbeddedChannel stranger = closed.connect();
     send(stranger, POST + MIB + "\r\nExpect: 100-continue\r\n\r\n");
 

@@ -118,7 +118,7 @@ final class RouterTest {
               throw new IllegalStateException("no page");
             },
             Metrics.noop(),
-            System::nanoTime);
+            PlainHttp.TIMERS);
 
     assertThat(broken.handle(PlainHttp.request("GET", "/nothing", Map.of(), "", "1.2.3.4")))
         .isCompletedExceptionally();

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 /** How long refusals are delayed; the delays pass when the test says so. */
@@ -21,9 +22,18 @@ final class WrongCredentialsTest {
       new Gate(
           () -> accounts,
           Metrics.noop(),
-          delay -> {
-            delays.add(delay);
-            return delayed::add;
+          new Timers() {
+            @Override
+            public long nanoTime() {
+              return 0;
+            }
+
+            @Override
+            public Executor after(Duration time) {
+              long delay = time.toMillis();
+              delays.add(delay);
+              return delayed::add;
+            }
           });
 
   private CompletableFuture<Identity> guess(String address) {

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.pools.commands;
 
 import io.ringdaemon.client.Item;
 import io.ringdaemon.client.ItemTask;
+import io.ringdaemon.daemon.local.Background;
 import io.ringdaemon.daemon.work.Guard;
 import io.ringdaemon.daemon.work.LeasedCommand;
 import io.ringdaemon.daemon.work.LeasedWork;
@@ -99,8 +100,8 @@ final class ChildTask implements ItemTask {
   @Override
   public void run(Item item) throws IOException {
     CompletableFuture<Optional<Throwable>> ended = new CompletableFuture<>();
-    Thread thread =
-        new Thread(
+    Background.thread(
+            "ring-worker-child",
             () -> {
               try {
                 runChild(item);
@@ -108,10 +109,8 @@ final class ChildTask implements ItemTask {
               } catch (Throwable failure) { // an Error too, or the task would never return
                 ended.complete(Optional.of(failure));
               }
-            },
-            "ring-worker-child");
-    thread.setDaemon(true);
-    thread.start();
+            })
+        .start();
     Optional<Throwable> failure = ended.join();
     if (failure.isPresent()) {
       throw new IOException(Failures.message(failure.get()), failure.get());

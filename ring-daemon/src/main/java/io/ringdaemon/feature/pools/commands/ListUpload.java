@@ -4,6 +4,7 @@ import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.local.Background;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Map;
@@ -71,9 +72,7 @@ record ListUpload(DaemonClient daemon, String path, PrintWriter err) {
   }
 
   private static void inBackground(Runnable request) {
-    Thread thread = new Thread(request, "upload");
-    thread.setDaemon(true);
-    thread.start();
+    Background.thread("upload", request).start();
   }
 
   private static Optional<Answer> awaitBriefly(CompletableFuture<Optional<Answer>> answer) {

@@ -8,6 +8,7 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
+import io.ringdaemon.daemon.local.Background;
 import io.ringdaemon.store.Tls;
 import io.ringdaemon.store.etcd.EtcdConfig;
 import java.net.URI;
@@ -59,11 +60,7 @@ final class EtcdClient {
   }
 
   static ThreadFactory threads(String name) {
-    return task -> {
-      Thread thread = new Thread(task, name);
-      thread.setDaemon(true);
-      return thread;
-    };
+    return task -> Background.thread(name, task);
   }
 
   static ByteSequence bytes(String text) {
