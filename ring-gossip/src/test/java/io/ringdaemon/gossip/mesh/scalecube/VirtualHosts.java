@@ -3,11 +3,14 @@ package io.ringdaemon.gossip.mesh.scalecube;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
+import io.ringdaemon.gossip.mesh.peers.PeerMemory.Saved;
+import io.ringdaemon.gossip.mesh.peers.PeerMesh;
 import io.ringdaemon.gossip.mesh.wire.HostNetwork;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.time.World;
 import java.net.InetAddress;
+import java.net.InterfaceAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,19 +69,33 @@ public final class VirtualHosts {
    * @param older whether it follows the {@link MeshRules} of older releases
    */
   public Mesh mesh(MeshConfig config, VirtualTime.Node loop, Metrics metrics, boolean older) {
-    String address = config.bindHost() + ":" + config.bindPort();
+    PeersFile file =
+        files.computeIfAbsent(config.bindHost() + ":" + config.bindPort(), any -> new PeersFile());
+    return mesh(config, loop, metrics, file, older ? VirtualCluster.OLDER : MeshRules.CURRENT);
+  }
+
+  /** For a whole daemon, which saves its peers itself. */
+  public PeerMesh mesh(
+      MeshConfig config, VirtualTime.Node loop, Metrics metrics, PeerMemory memory) {
+    return mesh(config, loop, metrics, memory, MeshRules.CURRENT);
+  }
+
+  private PeerMesh mesh(
+      MeshConfig config,
+      VirtualTime.Node loop,
+      Metrics metrics,
+      PeerMemory memory,
+      MeshRules rules) {
     MemoryNetwork.MemoryWire wire = network.wire(loop);
-    wires.put(address, wire);
+    wires.put(config.bindHost() + ":" + config.bindPort(), wire);
     World world = loop.world();
     return ScalecubeEngine.mesh(
-        config,
-        world,
-        metrics,
-        files.computeIfAbsent(address, any -> new PeersFile()),
-        wire,
-        NO_INTERFACES,
-        older ? VirtualCluster.OLDER : MeshRules.CURRENT,
-        world.chance());
+        config, world, metrics, memory, wire, NO_INTERFACES, rules, world.chance());
+  }
+
+  /** Meshes that this thread starts from now on get real threads again. */
+  public void close() {
+    VirtualSchedulers.uninstall();
   }
 
   /** The process was killed, and the kernel closes its sockets. */

@@ -1,0 +1,174 @@
+package io.ringdaemon.whole;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.client.Candidates;
+import io.ringdaemon.client.WorkerSession;
+import io.ringdaemon.time.Loop;
+import io.ringdaemon.web.TextResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * A pool's worker or an election's candidate: the library's real {@link WorkerSession}, over HTTP.
+ * Its tasks end within half a second.
+ */
+final class WorkerModel extends Program {
+  private static final long STOP_TIME = 2_000;
+
+  private final String path;
+  private final String prefix;
+  private final WorkerSession session;
+  private final Predicate<String> isListed;
+  private final List<WorkerSession.Request> underWay = new ArrayList<>();
+  private Optional<String> lease = Optional.empty();
+  private Loop.Timer timer = () -> {};
+
+  private WorkerModel(
+      Workload work,
+      SimHost host,
+      String members,
+      BiFunction<String, Long, WorkerSession> sessions,
+      String prefix,
+      Predicate<String> isListed) {
+    super(work.cluster, host, work.ledger);
+    this.path = "/api/v1/%s/%s-%s".formatted(members, host, newId());
+    this.session = sessions.apply(newId(), STOP_TIME);
+    this.prefix = prefix;
+    this.isListed = isListed;
+  }
+
+  static WorkerModel ofPool(Workload work, SimHost host) {
+    return new WorkerModel(
+        work,
+        host,
+        "pools/cameras/workers",
+        WorkerSession::new,
+        "",
+        item -> work.items().contains(item));
+  }
+
+  static WorkerModel ofElection(Workload work, SimHost host) {
+    return new WorkerModel(
+        work, host, "elections/billing/candidates", Candidates::session, "billing-", any -> true);
+  }
+
+  WorkerModel withLease(String duration) {
+    lease = Optional.of(duration);
+    return this;
+  }
+
+  @Override
+  void begin() {
+    advance();
+  }
+
+  @Override
+  void onStop() {
+    session.leave();
+    advance();
+  }
+
+  @Override
+  boolean mustGoOn(String work) {
+    return isListed.test(work);
+  }
+
+  private long now() {
+    return loop.nanoTime() / 1_000_000;
+  }
+
+  private void advance() {
+    timer.cancel();
+    for (WorkerSession.Action action : session.advance(now())) {
+      if (action.kind() == WorkerSession.Action.Kind.START) {
+        ledger.onStart(prefix + action.item(), action.epoch(), this);
+      } else if (action.kind() == WorkerSession.Action.Kind.STOP) {
+        loop.after(cluster.between(0, 500), () -> onReturned(action.item()));
+      }
+    }
+    if (session.hasLeft()) {
+      var unused =
+          host.send(
+              "DELETE", path + "?incarnation=" + session.incarnation(), "", Duration.ofSeconds(5));
+      kill();
+      return;
+    }
+    if (mayAsk() && session.requestAt() <= now()) {
+      ask(session.request(now()));
+    }
+    long wake = Math.min(session.advanceAt(), mayAsk() ? session.requestAt() : WorkerSession.NEVER);
+    if (wake != WorkerSession.NEVER) {
+      timer = loop.after(Duration.ofMillis(Math.max(1, wake - now())), this::advance);
+    }
+  }
+
+  private void onReturned(String item) {
+    ledger.onEnd(prefix + item, this);
+    session.onReturned(item, "", now());
+    advance();
+  }
+
+  private boolean mayAsk() {
+    return underWay.isEmpty()
+        || (underWay.size() == 1 && underWay.get(0).waits() && session.hasNews());
+  }
+
+  private void ask(WorkerSession.Request request) {
+    ObjectNode body =
+        JsonMapper.shared()
+            .createObjectNode()
+            .put("incarnation", request.incarnation())
+            .put("seen", request.seen())
+            .put("stopTime", STOP_TIME + "ms");
+    body.putPOJO("released", new TreeMap<>(request.released()));
+    lease.ifPresent(it -> body.put("lease", it));
+    if (request.leaving()) {
+      body.put("max", 0);
+    }
+    if (!request.previous().isEmpty()) {
+      body.put("previous", request.previous());
+    }
+    underWay.add(request);
+    send(
+        "POST",
+        path + (request.waits() ? "?wait=3s" : "?wait=0s"),
+        JsonMapper.shared().writeValueAsString(body),
+        Duration.ofSeconds(8),
+        answer -> onAnswer(request, answer));
+  }
+
+  private void onAnswer(WorkerSession.Request request, TextResponse answer) {
+    assertThat(answer.status()).as(answer::body).isIn(0, 200, 404, 409, 410, 503, 504);
+    underWay.remove(request);
+    if (answer.status() == 200) {
+      JsonNode body = WholeCluster.json(answer);
+      session.onAnswer(
+          request,
+          new WorkerSession.Answer(
+              body.path("version").asLong(),
+              body.path("leaseMillis").asLong(),
+              epochs(body.path("hold")),
+              epochs(body.path("release"))),
+          now());
+    } else {
+      session.onFailure(request, answer.status() == 410, now());
+    }
+    advance();
+  }
+
+  private static Map<String, Long> epochs(JsonNode items) {
+    Map<String, Long> epochs = new TreeMap<>();
+    items.forEachEntry((item, epoch) -> epochs.put(item, epoch.asLong()));
+    return epochs;
+  }
+}
