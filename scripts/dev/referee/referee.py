@@ -74,7 +74,7 @@ def main() -> None:
     if unknown := {*(options.events or []), *options.without} - by_name.keys():
         parser.error(f"no event {', '.join(unknown)}; there are: {' '.join(by_name)}")
     if without_alarms := by_name.keys() - BY_EVENT.keys():
-        parser.error(f"referee_alarms.py lacks the events {' '.join(without_alarms)}")
+        parser.error(f"alarms.txt lacks the events {' '.join(without_alarms)}")
     if options.weights:
         options.without += LOSING_SETTINGS
     begin("go", "node", "javac", "su", "tc", "strace", *(["etcd", "etcdctl", "openssl"] if options.store == "etcd" else []), own_clocks=own_clocks)

@@ -526,7 +526,7 @@ class Cluster:
             say(f"  has raised: {' '.join(sorted(self._fresh)) or 'nothing'}")
             given = Circumstances(bool(self.setup.store), self.setup.can_split, self.setup.patience > 1)
             if wrong := wrong_alarms(event, self._raised, self._fresh, given):
-                raise BrokenPromise("\n".join([*wrong, "problems.log has the texts, and referee_alarms.py the rules"]))
+                raise BrokenPromise("\n".join([*wrong, "problems.log has the texts, and alarms.txt the rules"]))
 
     def warnings_of(self, host: RefereeHost) -> list[Any]:
         return self._note(warnings_in(host.get("/health")))

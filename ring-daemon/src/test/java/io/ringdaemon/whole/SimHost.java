@@ -41,7 +41,7 @@ public final class SimHost {
   private final int number;
   private List<String> settings;
   private Duration clockError = Duration.ZERO;
-  private SimProcess process;
+  private SimMachine process;
 
   SimHost(WholeCluster cluster, int number, List<String> settings) {
     this.cluster = cluster;
@@ -78,7 +78,7 @@ public final class SimHost {
   void start(DaemonConfig config, boolean bootstrap) {
     assertThat(runs()).as("%s still runs", name).isFalse();
     cluster.tell(name + " starts");
-    process = new SimProcess(cluster, this, config, bootstrap);
+    process = new SimMachine(cluster, this, config, bootstrap);
     process.loop.skew(clockError);
   }
 
@@ -87,7 +87,7 @@ public final class SimHost {
   }
 
   public Optional<Daemon> daemon() {
-    return Optional.ofNullable(process).flatMap(SimProcess::daemon);
+    return Optional.ofNullable(process).flatMap(SimMachine::daemon);
   }
 
   /** The daemon's loop. */

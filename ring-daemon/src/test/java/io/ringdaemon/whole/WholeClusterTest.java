@@ -10,7 +10,7 @@ class WholeClusterTest {
   @Test
   void aKilledLeaderIsReplacedIsReportedOnceAndReturnsWithItsTokens() {
     try (WholeCluster cluster = new WholeCluster(1, Layout.THREE_VOTERS)) {
-      Workload work = new Workload(cluster);
+      Workload work = Workload.start(cluster);
       SimHost victim = cluster.leader();
       SimHost other = cluster.others(victim).get(0);
       String entry = "/api/v1/rings/default/instances/" + victim + "?tokens=true";

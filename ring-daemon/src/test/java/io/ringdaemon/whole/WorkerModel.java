@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.client.Candidates;
 import io.ringdaemon.client.WorkerSession;
+import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.web.TextResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -23,48 +22,41 @@ import tools.jackson.databind.node.ObjectNode;
  * Its tasks end within half a second.
  */
 final class WorkerModel extends Program {
-  private static final long STOP_TIME = 2_000;
+  /** In milliseconds. */
+  record Times(long lease, long stopTime) {
+    static final Times DEFAULT = new Times(15_000, 2_000);
+  }
 
   private final String path;
   private final String prefix;
+  private final Times times;
   private final WorkerSession session;
   private final Predicate<String> isListed;
   private final List<WorkerSession.Request> underWay = new ArrayList<>();
-  private Optional<String> lease = Optional.empty();
   private Loop.Timer timer = () -> {};
 
-  private WorkerModel(
-      Workload work,
-      SimHost host,
-      String members,
-      BiFunction<String, Long, WorkerSession> sessions,
-      String prefix,
-      Predicate<String> isListed) {
+  private WorkerModel(Workload work, SimHost host, PoolKind kind, Times times) {
     super(work.cluster, host, work.ledger);
-    this.path = "/api/v1/%s/%s-%s".formatted(members, host, newId());
-    this.session = sessions.apply(newId(), STOP_TIME);
-    this.prefix = prefix;
-    this.isListed = isListed;
+    boolean isPool = kind == PoolKind.POOL;
+    this.path =
+        "/api/v1/%s/%s-%s"
+            .formatted(
+                isPool ? "pools/cameras/workers" : "elections/billing/candidates", host, newId());
+    this.session =
+        isPool
+            ? new WorkerSession(newId(), times.stopTime)
+            : Candidates.session(newId(), times.stopTime);
+    this.times = times;
+    this.prefix = isPool ? "" : "billing-";
+    this.isListed = item -> !isPool || work.items().contains(item);
   }
 
   static WorkerModel ofPool(Workload work, SimHost host) {
-    return new WorkerModel(
-        work,
-        host,
-        "pools/cameras/workers",
-        WorkerSession::new,
-        "",
-        item -> work.items().contains(item));
+    return new WorkerModel(work, host, PoolKind.POOL, Times.DEFAULT);
   }
 
-  static WorkerModel ofElection(Workload work, SimHost host) {
-    return new WorkerModel(
-        work, host, "elections/billing/candidates", Candidates::session, "billing-", any -> true);
-  }
-
-  WorkerModel withLease(String duration) {
-    lease = Optional.of(duration);
-    return this;
+  static WorkerModel ofElection(Workload work, SimHost host, Times times) {
+    return new WorkerModel(work, host, PoolKind.ELECTION, times);
   }
 
   @Override
@@ -129,9 +121,9 @@ final class WorkerModel extends Program {
             .createObjectNode()
             .put("incarnation", request.incarnation())
             .put("seen", request.seen())
-            .put("stopTime", STOP_TIME + "ms");
+            .put("stopTime", times.stopTime + "ms")
+            .put("lease", times.lease + "ms");
     body.putPOJO("released", new TreeMap<>(request.released()));
-    lease.ifPresent(it -> body.put("lease", it));
     if (request.leaving()) {
       body.put("max", 0);
     }

@@ -29,11 +29,21 @@ final class Workload {
   private long ledAt;
   private long longestVacancy;
 
-  /** Starts the daemons and the programs, and waits until all work runs. */
+  /** No program runs yet. */
   Workload(WholeCluster cluster) {
-    this.cluster = cluster.start();
+    this.cluster = cluster;
     this.ledger = new Ledger(cluster);
-    this.ledAt = cluster.time.nanoTime();
+  }
+
+  /** Starts the daemons and the programs, and waits until all work runs. */
+  static Workload start(WholeCluster cluster) {
+    Workload work = new Workload(cluster.start());
+    work.begin();
+    return work;
+  }
+
+  private void begin() {
+    ledAt = cluster.time.nanoTime();
     watchLeaders();
     setList(cluster.hosts.get(0), 0);
     ledger.expect(ELECTION);
@@ -49,7 +59,7 @@ final class Workload {
       var started =
           List.of(
               WorkerModel.ofPool(this, host),
-              WorkerModel.ofElection(this, host),
+              WorkerModel.ofElection(this, host, WorkerModel.Times.DEFAULT),
               new ServiceModel(this, host),
               new CronModel(this, host),
               new LeadCommandModel(this, host));
@@ -68,6 +78,13 @@ final class Workload {
     items = IntStream.range(first, first + 6).mapToObj("camera-%03d"::formatted).toList();
     through.change("PUT", POOL, JsonMapper.shared().writeValueAsString(Map.of("items", items)));
     items.forEach(ledger::expect);
+  }
+
+  /**
+   * Hosts may lose sight of each other from now on. Without voters, each side then does all work.
+   */
+  void allowSplit() {
+    ledger.isExclusive = cluster.layout.voters() > 0;
   }
 
   void awaitAll() {
@@ -96,8 +113,8 @@ final class Workload {
   private void watchLeaders() {
     long now = cluster.time.nanoTime();
     List<SimHost> leaders = cluster.leaders();
-    if (cluster.layout.voters() > 0) {
-      assertThat(leaders).as("leaders").hasSizeLessThan(2);
+    if (cluster.layout.voters() > 0 && leaders.size() > 1) {
+      throw new AssertionError("two leaders: " + leaders);
     }
     leaders.forEach(it -> epochs.add(it.leadsIn()));
     ledAt = leaders.isEmpty() ? ledAt : now;

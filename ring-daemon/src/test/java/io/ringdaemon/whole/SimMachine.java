@@ -23,10 +23,9 @@ import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import java.nio.file.FileSystem;
 import java.time.Duration;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -36,13 +35,13 @@ import java.util.function.Supplier;
  * One life of a daemon's process, and the machine that it sees. An exception of any of its tasks
  * ends the test.
  */
-final class SimProcess implements Machine {
+final class SimMachine implements Machine {
   final VirtualTime.Node loop;
   final SimThreads threads;
   private final WholeCluster cluster;
   private final SimHost host;
   private final FileSystem files;
-  private final Set<CompletableFuture<TextResponse>> requests = new LinkedHashSet<>();
+  private final List<CompletableFuture<TextResponse>> requests = new ArrayList<>();
   private Optional<HttpHandler> routes = Optional.empty();
   private Optional<Daemon> daemon = Optional.empty();
   private Metrics metrics = Metrics.noop();
@@ -51,7 +50,7 @@ final class SimProcess implements Machine {
   /**
    * The daemon starts in virtual time, and the process ends with it, as that of {@code run} does.
    */
-  SimProcess(WholeCluster cluster, SimHost host, DaemonConfig config, boolean bootstrap) {
+  SimMachine(WholeCluster cluster, SimHost host, DaemonConfig config, boolean bootstrap) {
     this.cluster = cluster;
     this.host = host;
     this.loop = cluster.time.node();
@@ -109,14 +108,14 @@ final class SimProcess implements Machine {
       cluster.time.after(SimHost.LOOPBACK, () -> answer.complete(SimHost.NO_ANSWER));
       return;
     }
+    requests.removeIf(CompletableFuture::isDone);
     requests.add(answer);
-    var unused = answer.thenRun(() -> requests.remove(answer));
     HttpHandler handler = routes.orElseThrow();
     threads.node.execute(
         () -> {
           CompletableFuture<Response> work = handler.handle(request).toCompletableFuture();
-          var gone = answer.thenRun(() -> work.cancel(false));
-          var done =
+          var unused = answer.thenRun(() -> work.cancel(false));
+          var unusedToo =
               work.thenAccept(
                   response ->
                       threads.node.execute(

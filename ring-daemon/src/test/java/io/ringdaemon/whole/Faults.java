@@ -1,0 +1,191 @@
+package io.ringdaemon.whole;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The events of {@link SimReferee}. They have the names and meanings of those in
+ * docs/dev/referee.md. Each method returns when its fault should be repaired.
+ */
+final class Faults {
+  /** {@code splits}: without voters, two daemons may lead meanwhile. */
+  record Event(String name, boolean splits, Consumer<Faults> script) {}
+
+  static final List<Event> ALL =
+      List.of(
+          new Event("kill", false, it -> it.during(it.victim::kill)),
+          new Event("kill-in-start", false, Faults::killInStart),
+          new Event("restart", false, Faults::restart),
+          new Event("freeze", true, Faults::freeze),
+          new Event("cut", true, Faults::cut),
+          new Event(
+              "lossy-link",
+              true,
+              it -> it.during(() -> it.cluster.network.losePackets(0.02, it.cluster.chance))),
+          new Event("lose-host", false, Faults::loseHost),
+          new Event("blackout", true, Faults::blackout),
+          new Event("wipe", false, Faults::wipe),
+          new Event("hang-disk", false, Faults::hangDisk),
+          new Event("full-disk", false, Faults::fullDisk),
+          new Event("clock-ahead", true, it -> it.jumpClock(1)),
+          new Event("clock-behind", true, it -> it.jumpClock(-1)),
+          new Event("stall-leader", true, it -> it.stall(List.of(it.cluster.leader()))),
+          new Event("stall-all", true, it -> it.stall(it.cluster.hosts)),
+          new Event("keep-stalling", true, Faults::keepStalling),
+          new Event(
+              "kill-holders",
+              false,
+              it -> it.during(() -> List.copyOf(it.victim.programs).forEach(Program::kill))),
+          new Event("deploy", false, it -> Day.deploy(it.work)),
+          new Event("drain", false, Faults::drain),
+          new Event(
+              "resign",
+              false,
+              it -> it.other.change("POST", "/api/v1/rings/default/leader/resign", "")));
+
+  private final SimReferee referee;
+  private final Workload work;
+  private final WholeCluster cluster;
+  private final SimHost victim;
+  private final SimHost other;
+  private final Duration length;
+
+  Faults(SimReferee referee, Workload work) {
+    this.referee = referee;
+    this.work = work;
+    this.cluster = work.cluster;
+    this.victim = cluster.chance.nextBoolean() ? cluster.leader() : cluster.any(cluster.hosts);
+    this.other = cluster.any(cluster.others(victim));
+    this.length = cluster.between(1_000, 26_000);
+  }
+
+  /** Another host makes an edit while the fault lasts. */
+  private void during(Runnable fault) {
+    fault.run();
+    referee.edit(other);
+    cluster.runFor(length);
+  }
+
+  private void killInStart() {
+    victim.kill();
+    cluster.runFor(ofSeconds(1));
+    victim.start();
+    cluster.runFor(cluster.between(0, 100));
+    during(victim::kill);
+  }
+
+  private void restart() {
+    Day.restartEach(work);
+  }
+
+  private void freeze() {
+    if (cluster.chance.nextBoolean()) {
+      victim.freeze(length);
+    } else {
+      victim.freezeDaemon(length);
+    }
+    cluster.runFor(length);
+  }
+
+  private void cut() {
+    if (cluster.chance.nextBoolean()) {
+      cluster.network.cutOff(Set.of(victim.address()));
+    } else {
+      cluster.cut(victim, other);
+    }
+    cluster.runFor(length);
+  }
+
+  /** The power fails in the middle of a write. */
+  private void loseHost() {
+    victim.disk.afterSteps(cluster.chance.nextInt(8), victim::powerOff);
+    referee.edit(other);
+    cluster.until("the power fails", () -> !victim.runs());
+    cluster.until("the work has moved", () -> work.ledger.resting(Duration.ZERO).isEmpty());
+    referee.awaitMessage("host_down", victim);
+  }
+
+  /** Right after a confirmed edit. The hosts return in any order. */
+  private void blackout() {
+    referee.edit(other);
+    Runnable powerOff = () -> cluster.hosts.forEach(SimHost::powerOff);
+    if (cluster.chance.nextBoolean() && cluster.layout.voters() > 0) {
+      powerOff.run();
+    } else {
+      cluster.runFor(
+          cluster.layout.voters() > 0
+              ? Duration.ZERO
+              : ofSeconds(1)); // only voters save before they confirm
+      victim.disk.afterSteps(cluster.chance.nextInt(8), powerOff);
+      cluster.until("the power fails", () -> !victim.runs());
+    }
+    cluster.runFor(length);
+  }
+
+  private void wipe() {
+    victim.powerOff();
+    victim.disk.wipe();
+    referee.forgetTokensOf(victim);
+    during(() -> {});
+  }
+
+  private void hangDisk() {
+    victim.hangDisk(length);
+    during(() -> {});
+  }
+
+  /** The daemon is restarted afterwards, as its warning says. */
+  private void fullDisk() {
+    during(() -> victim.disk.setFull(true));
+    victim.stopForRestart();
+  }
+
+  private void jumpClock(int direction) {
+    victim.setClockError(
+        cluster
+            .any(List.of(Duration.ofMinutes(10), Duration.ofDays(2), Duration.ofDays(365)))
+            .multipliedBy(direction));
+    cluster.runFor(length.plusSeconds(10));
+  }
+
+  private void stall(List<SimHost> hosts) {
+    for (int i = 0; i < 5; i++) {
+      Duration stall = cluster.between(500, 4_000);
+      hosts.forEach(it -> it.freezeDaemon(stall));
+      cluster.runFor(stall.plus(cluster.between(1_000, 5_000)));
+    }
+  }
+
+  private void keepStalling() {
+    SimHost leader = cluster.leader();
+    cluster.stallRepeatedly(leader::freezeDaemon, ofMillis(1_200), ofSeconds(2), ofSeconds(50));
+    cluster.runFor(ofSeconds(49));
+    assertThat(cluster.leader()).as("the leader after 49 s of stalls").isNotSameAs(leader);
+    cluster.runFor(ofSeconds(1));
+  }
+
+  /** The host is rebooted, and must stay drained. */
+  private void drain() {
+    assertThat(victim.drain()).as("whether %s may be turned off", victim).isTrue();
+    assertThat(workOn(victim)).as("work on the drained %s", victim).isEmpty();
+    cluster.runFor(ofSeconds(3));
+    victim.powerOff();
+    victim.start();
+    work.startPrograms(victim);
+    cluster.runFor(length.plusSeconds(10));
+    assertThat(workOn(victim))
+        .as("work on %s, which was drained before its reboot", victim)
+        .isEmpty();
+    victim.undoDrain();
+  }
+
+  private List<String> workOn(SimHost host) {
+    return host.programs.stream().flatMap(it -> work.ledger.workOf(it).stream()).toList();
+  }
+}

@@ -1,0 +1,81 @@
+package io.ringdaemon.whole;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.Processes;
+import io.ringdaemon.Sample;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SimRefereeTest {
+  /** {@code -Dseeds} says how many, and .ci/seed which. */
+  static LongStream seeds() {
+    long first = Sample.committedSeed() * 10;
+    return LongStream.range(first, first + 5L * Long.getLong("seeds", 1));
+  }
+
+  @Test
+  void aSeedRepeatsItsRun() throws IOException {
+    assertThat(SimReferee.run(0)).isEqualTo(SimReferee.run(0));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  @Tag("slow")
+  void theRulesHold(long seed) throws IOException {
+    SimReferee.run(seed);
+  }
+
+  /** The JDK orders the elements of {@code Set.of} differently in each JVM. */
+  @Test
+  @Tag("slow")
+  void aSeedRepeatsItsRunInAnotherJvm(@TempDir Path folder) throws Exception {
+    Path output = folder.resolve("output");
+    Process java =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                "-ea",
+                "-XX:TieredStopAtLevel=1",
+                "-Duser.timezone=Asia/Tokyo",
+                "-Dproject.root=" + System.getProperty("project.root"),
+                "-cp",
+                System.getProperty("java.class.path"),
+                WholeSoak.class.getName(),
+                "--whole",
+                "1..1")
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(java.waitFor(10, TimeUnit.MINUTES)).isTrue();
+      assertThat(output).content().contains(SimReferee.run(1));
+    } finally {
+      Processes.kill(java);
+    }
+  }
+
+  /** For {@code WholeMutations}: a fault of syncing shows only in a power loss. */
+  @Test
+  @Tag("slow")
+  void whatWasConfirmedSurvivesBlackouts() throws IOException {
+    for (long seed : List.of(0L, 1L, 10L, 20L)) {
+      SimReferee.run(seed, "blackout");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lose-host", "cut", "drain", "restart"})
+  @Tag("slow")
+  void eachOfTheseFaultsIsSurvivedFiveTimes(String event) throws IOException {
+    SimReferee.run(0, event);
+  }
+}
