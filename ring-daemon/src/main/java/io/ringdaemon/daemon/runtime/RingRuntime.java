@@ -28,9 +28,7 @@ import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.AnnouncedHashes;
 import io.ringdaemon.ring.RingOptions;
-import io.ringdaemon.store.StoreLock;
 import io.ringdaemon.vote.FirstVoters;
-import io.ringdaemon.vote.StampedList;
 import io.ringdaemon.vote.Vote;
 import io.ringdaemon.vote.VoteStore;
 import io.ringdaemon.web.Finding;
@@ -73,9 +71,8 @@ public final class RingRuntime {
   private final NodeContext node;
   private final RingStore store;
   private final RingConfig options;
-  private final VoteContact voteContact;
+  private final RingMode mode;
   private final RingMember member;
-  private final Optional<KvStore> fenced;
   private final Optional<LeaseService> leases;
   private final Optional<Hooks> hooks;
   private final LongPolls<String, RingStatus> polls;
@@ -97,36 +94,10 @@ public final class RingRuntime {
     this.node = node;
     this.store = store;
     this.options = options;
-    boolean mayGetVoters =
-        !found
-            && options.kvstore().store() == Store.MEMBERLIST
-            && options.leaderElection().enabled()
-            && options.leaderElection().voters().isEmpty();
-    Optional<StampedList> promised =
-        lastVote.filter(any -> mayGetVoters).flatMap(FirstVoters::promisedIn);
-    this.voteContact = new VoteContact(node, store.ring());
-    @Nullable StoreLock lock = store.lock(options.instanceIdOr(node.self().name()));
-    this.member = member(node, store, options, found, promised, voteContact, lock);
-    this.fenced =
-        Optional.ofNullable(lock)
-            .filter(any -> node.config().memberlist().joinThroughStore())
-            .map(it -> store.fenced(it, node.gossip().orElseThrow().store().liveness()));
-    vote().filter(any -> node.config().server().readyNeedsVoter()).ifPresent(voteContact::watch);
-    this.firstVoters =
-        mayGetVoters && promised.isEmpty()
-            ? Optional.of(
-                Voters.awaitFirst(
-                    node, store, member::ring, lastVote, () -> votersPromised.complete(null)))
-            : Optional.empty();
-    this.peers =
-        joinsThroughStore(node, options)
-            ? node.gossip()
-                .map(
-                    it ->
-                        new StorePeers.Node(
-                            node.world(), node.self(), node.config(), it.mesh(), it.store()))
-                .map(it -> new StorePeers(it, store.store(), store.remotes(), member))
-            : Optional.empty();
+    this.mode = RingMode.of(node, store, options, found, lastVote);
+    this.member = member(node, store, options, found, mode.lock());
+    this.firstVoters = mode.awaitVoters(member, () -> votersPromised.complete(null));
+    this.peers = mode.findPeers(member);
     store.mirrorTables();
     if (!options.register()) {
       store.onlyObserve();
@@ -166,8 +137,6 @@ public final class RingRuntime {
       RingStore store,
       RingConfig ring,
       boolean found,
-      Optional<StampedList> promised,
-      VoteContact voteContact,
       @Nullable LeaderLock lock) {
     String name = store.ring();
     boolean gossips = ring.kvstore().store() == Store.MEMBERLIST;
@@ -220,15 +189,7 @@ public final class RingRuntime {
             new EpochFile(node.dataDir(), node.dataDir().resolve(name + ".epoch")),
             (peer, timeout) -> probe(node, peer, timeout),
             courier,
-            ring.leaderElection().voters().isEmpty() && promised.isEmpty()
-                ? lock
-                : Voters.start(
-                    node,
-                    store,
-                    ring.leaderElection().voters(),
-                    promised,
-                    ring.leaderElection().patience(),
-                    voteContact::observe),
+            lock,
             node.metrics(),
             event -> log(node, name, event)));
   }
@@ -328,7 +289,7 @@ public final class RingRuntime {
    * etcd or Consul with {@code memberlist.join_through_store}. Any thread.
    */
   public Optional<KvStore> leaderTables() {
-    return options.kvstore().store() == Store.MEMBERLIST ? Optional.of(store.store()) : fenced;
+    return mode.leaderTables();
   }
 
   /** Empty unless the daemons of this ring find each other in its store. Any thread. */
@@ -501,9 +462,7 @@ public final class RingRuntime {
     if (reasons.isEmpty()) {
       joiningMesh().ifPresent(why -> reasons.add("ring " + store.ring() + ": " + why));
     }
-    voteContact
-        .problem()
-        .ifPresent(problem -> reasons.add("ring " + store.ring() + ": " + problem));
+    mode.whyNotReady().ifPresent(problem -> reasons.add("ring " + store.ring() + ": " + problem));
     return reasons;
   }
 
