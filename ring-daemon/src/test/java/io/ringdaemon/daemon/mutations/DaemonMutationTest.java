@@ -31,7 +31,8 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
  * CLASS#METHOD} below {@code io.ringdaemon}.
  */
 class DaemonMutationTest {
-  private static final List<Mutation> ALL = EtcdMutations.ALL;
+  private static final List<Mutation> ALL =
+      Stream.concat(EtcdMutations.ALL.stream(), WholeMutations.ALL.stream()).toList();
 
   /** An exit code that no crash of Java has. */
   private static final int TEST_FAILED = 42;

@@ -1,0 +1,65 @@
+package io.ringdaemon.daemon.mutations;
+
+import io.ringdaemon.gossip.sim.Mutation;
+import java.util.List;
+
+/** Faults that the seeds of whole daemons must find. */
+final class WholeMutations {
+  private static final String DAEMON = "ring-daemon/src/main/java/io/ringdaemon/";
+  private static final String WEB = "ring-web/src/main/java/io/ringdaemon/web/";
+  private static final String BLACKOUTS = "whole.SimRefereeTest#whatWasConfirmedSurvivesBlackouts";
+  private static final String FAULTS = "whole.SimRefereeTest#eachOfTheseFaultsIsSurvivedFiveTimes";
+
+  static final List<Mutation> ALL =
+      List.of(
+          new Mutation(
+              "disk: a file isn't synced",
+              DAEMON + "daemon/disk/AtomicFile.java",
+              "out.force(true);",
+              "",
+              BLACKOUTS),
+          new Mutation(
+              "disk: its folder isn't synced",
+              DAEMON + "daemon/disk/AtomicFile.java",
+              "names.force(true);",
+              "",
+              BLACKOUTS),
+          new Mutation(
+              "disk: a table's log isn't synced",
+              DAEMON + "daemon/disk/DiskFiles.java",
+              "out.force(false);",
+              "",
+              BLACKOUTS),
+          new Mutation(
+              "disk: a new data directory isn't synced",
+              DAEMON + "daemon/disk/DataDir.java",
+              "AtomicFile.syncFolder(parent);",
+              "",
+              "whole.PowerLossTest#aReplacedFileHasItsOldOrItsNewContentAndTheNewOneOnceItIsConfirmed"),
+          new Mutation(
+              "pools: the answer doubles the lease",
+              DAEMON + "feature/workers/WorkerApi.java",
+              "new LeaseJson( result.getVersion(), result.getLease(),",
+              "new LeaseJson(result.getVersion(), 2 * result.getLease(),",
+              FAULTS),
+          new Mutation(
+              "drain: a reboot undoes it",
+              DAEMON + "feature/drain/Drain.java",
+              "FileFacts.size(file) > 0",
+              "false",
+              FAULTS),
+          new Mutation(
+              "problems: no hook is called",
+              DAEMON + "daemon/hooks/ProblemHooks.java",
+              "if (hasHooks && round.isDone()",
+              "if (false && round.isDone()",
+              FAULTS),
+          new Mutation(
+              "routes: a follower answers /leader with 200",
+              WEB + "api/LeaderApi.java",
+              "status.selfLeads() ? 200 : 503",
+              "200",
+              FAULTS));
+
+  private WholeMutations() {}
+}
