@@ -39,7 +39,13 @@ public record Layout(String name, int hosts, int voters, int patience) {
         on_problem:
           - webhook: http://192.0.2.99/chat
         """
-        .formatted(number, ip(number), ips(hosts), voters > 0, ips(voters), patience);
+        .formatted(
+            number,
+            ip(number),
+            hosts == 1 ? List.of() : ips(hosts),
+            voters > 0,
+            ips(voters),
+            patience);
   }
 
   private static List<String> ips(int count) {

@@ -70,7 +70,7 @@ public final class SimDisk {
     faultAt = -1;
   }
 
-  void setFull(boolean full) {
+  public void setFull(boolean full) {
     isFull = full;
   }
 

@@ -8,7 +8,6 @@ import io.ringdaemon.daemon.config.MemberlistConfig;
 import io.ringdaemon.daemon.config.ServerConfig;
 import io.ringdaemon.daemon.hooks.Poster;
 import io.ringdaemon.daemon.local.Threads;
-import io.ringdaemon.daemon.process.HttpCall;
 import io.ringdaemon.daemon.runtime.Machine;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
@@ -174,10 +173,7 @@ final class SimMachine implements Machine {
 
   @Override
   public Poster poster() {
-    return (url, json, limit) -> {
-      cluster.onMessage(json);
-      return CompletableFuture.completedFuture(new HttpCall.Ended("", false, "", ""));
-    };
+    return cluster.poster;
   }
 
   @Override

@@ -2,6 +2,8 @@ package io.ringdaemon.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.hooks.Poster;
+import io.ringdaemon.daemon.process.HttpCall;
 import io.ringdaemon.gossip.mesh.scalecube.VirtualHosts;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.web.TextResponse;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.logging.Handler;
@@ -47,6 +50,13 @@ public final class WholeCluster implements AutoCloseable {
 
   /** The lines of the log that came with an exception. */
   final List<String> exceptions = new ArrayList<>();
+
+  /** Where the daemons' webhooks go. */
+  Poster poster =
+      (url, json, limit) -> {
+        onMessage(json);
+        return CompletableFuture.completedFuture(new HttpCall.Ended("", false, "", ""));
+      };
 
   private final List<String> settings;
   private final CRC32 checksum = new CRC32();
@@ -160,7 +170,7 @@ public final class WholeCluster implements AutoCloseable {
     return JsonMapper.shared().readTree(answer.status() == 200 ? answer.body() : "{}");
   }
 
-  void onMessage(String json) {
+  private void onMessage(String json) {
     JsonNode message = JsonMapper.shared().readTree(json);
     messages.add(message);
     tell("MESSAGE " + message.path("text").asString());

@@ -12,13 +12,26 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** All routes over a fake service, asked without a socket. */
 public final class Site {
   public final FakeService service;
   public final Router router;
-  private Function<CompletableFuture<Response>, Response> waiting = CompletableFuture::join;
+  private Driver driver = new Driver() {};
+
+  /** Runs the loop of features that need one. */
+  public interface Driver {
+    /** Passes a request to the routes. */
+    default <T> T begin(Supplier<T> request) {
+      return request.get();
+    }
+
+    default <T> T await(CompletionStage<T> answer) {
+      return answer.toCompletableFuture().join();
+    }
+  }
 
   public Site(FakeService service) {
     this(service, Accounts.NOT_NEEDED);
@@ -36,9 +49,8 @@ public final class Site {
             PlainHttp.TIMERS);
   }
 
-  /** For features on a loop that the test must run until an answer is there. */
-  public Site waitingWith(Function<CompletableFuture<Response>, Response> waiting) {
-    this.waiting = waiting;
+  public Site drivenBy(Driver next) {
+    driver = next;
     return this;
   }
 
@@ -76,13 +88,15 @@ public final class Site {
   }
 
   public TextResponse ask(String method, String target, Map<String, String> headers, String body) {
-    return TextResponse.of(waiting.apply(begin(method, target, headers, body)));
+    return TextResponse.of(driver.await(begin(method, target, headers, body)));
   }
 
   public CompletableFuture<Response> begin(
       String method, String target, Map<String, String> headers, String body) {
-    return router
-        .handle(PlainHttp.request(method, target, headers, body, "192.0.2.1"))
-        .toCompletableFuture();
+    return driver.begin(
+        () ->
+            router
+                .handle(PlainHttp.request(method, target, headers, body, "192.0.2.1"))
+                .toCompletableFuture());
   }
 }

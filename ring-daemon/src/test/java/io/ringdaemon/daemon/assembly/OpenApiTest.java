@@ -2,27 +2,28 @@ package io.ringdaemon.daemon.assembly;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
-import io.ringdaemon.LoneNode;
-import io.ringdaemon.daemon.local.RealThreads;
+import io.ringdaemon.daemon.runtime.EtcdClusters;
 import io.ringdaemon.daemon.runtime.EtcdClustersTest;
-import io.ringdaemon.feature.drain.DrainTest;
-import io.ringdaemon.feature.elections.ElectionsTest;
+import io.ringdaemon.feature.hosts.HostChanges;
 import io.ringdaemon.feature.hosts.HostChangesTest;
-import io.ringdaemon.feature.jobs.JobsTest;
 import io.ringdaemon.feature.pairs.FakePairs;
-import io.ringdaemon.feature.pools.PoolsTest;
-import io.ringdaemon.feature.registrations.RegistrationsTest;
-import io.ringdaemon.feature.snapshots.Snapshots;
+import io.ringdaemon.feature.targets.Targets;
 import io.ringdaemon.feature.targets.TargetsTest;
-import io.ringdaemon.feature.workers.LonePools;
+import io.ringdaemon.kv.Key;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.model.Spread;
+import io.ringdaemon.pool.PoolCodec;
 import io.ringdaemon.pool.PoolKind;
+import io.ringdaemon.pool.PoolTable;
+import io.ringdaemon.proto.PoolList;
+import io.ringdaemon.proto.PoolRecord;
+import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
@@ -39,6 +40,7 @@ import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
 import io.ringdaemon.web.Views;
 import io.ringdaemon.web.http.Accounts;
+import io.ringdaemon.whole.LoneDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,27 +88,17 @@ final class OpenApiTest {
     }
   }
 
-  private static final LoneNode NODE = new LoneNode();
+  private static final LoneDaemon NODE = new LoneDaemon();
 
   private static Feature targets;
-  private static Feature pools;
   private static Feature etcd;
-  private static Feature elections;
 
   private final FakePairs pairs = new FakePairs();
   private final FakeService service =
-      new FakeService()
+      withRealFeatures()
           .with(pairs.feature())
-          .with(JobsTest.feature(NODE))
-          .with(DrainTest.feature(NODE))
           .with(HostChangesTest.feature(NODE))
-          .with(
-              new Snapshots(
-                  NODE.world, RealThreads.INSTANCE, Runnable::run, List.of(NODE.member), List.of()))
-          .with(RegistrationsTest.feature(NODE))
           .with(etcd)
-          .with(pools)
-          .with(elections)
           .with(targets);
   private final Site site = NODE.site(service);
   private final JsonNode document = JSON.readTree(site.get("/api/v1/openapi.json").body());
@@ -115,10 +107,48 @@ final class OpenApiTest {
   static void start(@TempDir Path folder) throws IOException {
     targets = TargetsTest.feature(folder);
     etcd = EtcdClustersTest.feature(NODE, folder);
-    LonePools.addStuck(PoolKind.POOL, NODE);
-    LonePools.addStuck(PoolKind.ELECTION, NODE);
-    elections = ElectionsTest.feature(NODE, folder);
-    pools = PoolsTest.feature(NODE, folder);
+    addStuck(PoolKind.POOL);
+    addStuck(PoolKind.ELECTION);
+  }
+
+  /** Without those that need voters, etcd or files of targets to give every answer. */
+  private static FakeService withRealFeatures() {
+    FakeService service = new FakeService();
+    NODE.features().stream()
+        .filter(
+            it ->
+                !(it instanceof HostChanges
+                    || it instanceof Targets
+                    || it.getClass().getEnclosingClass() == EtcdClusters.class))
+        .forEach(service::with);
+    return service;
+  }
+
+  /** Stores the pool or election "stuck", whose worker w has a stuck item. */
+  private static void addStuck(PoolKind kind) {
+    ByteString firstItem = ByteString.copyFrom(new byte[] {1});
+    PoolRecord.Builder pool =
+        PoolRecord.newBuilder()
+            .setName("stuck")
+            .setIndex(1)
+            .setTimestamp(NODE.world.now().getEpochSecond())
+            .addNames(PoolKind.LEAD)
+            .setListed(1)
+            .addHolders(1)
+            .addEpochs(1)
+            .setRecalled(firstItem)
+            .setStuck(firstItem)
+            .addWorkers(
+                PoolWorker.newBuilder()
+                    .setId("w")
+                    .setIncarnation("i")
+                    .setLease(600_000)
+                    .setReady(true));
+    PoolTable table =
+        PoolCodec.INSTANCE.decode(PoolList.newBuilder().addPools(pool).build().toByteArray());
+    Key<PoolTable> key =
+        new Key<>(NODE.member.config().key() + "/" + kind.plural(), PoolCodec.INSTANCE);
+    NODE.await(NODE.create(() -> NODE.store.cas(key, held -> held.merge(table).value())));
   }
 
   @AfterAll

@@ -1,14 +1,13 @@
 package io.ringdaemon.daemon.assembly;
 
-import io.ringdaemon.LoneNode;
 import io.ringdaemon.Released;
-import io.ringdaemon.feature.drain.DrainTest;
-import io.ringdaemon.feature.jobs.JobsTest;
 import io.ringdaemon.feature.locks.FakeLocks;
 import io.ringdaemon.feature.pairs.FakePairs;
+import io.ringdaemon.feature.targets.Targets;
 import io.ringdaemon.feature.targets.TargetsTest;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Site;
+import io.ringdaemon.whole.LoneDaemon;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -34,8 +33,9 @@ final class ReleasedRoutesTest {
     FakeService service = new FakeService();
     service.with(new FakeLocks().feature()).with(new FakePairs().feature());
     service.with(TargetsTest.feature(folder));
-    try (LoneNode node = new LoneNode()) {
-      Site site = new Site(service.with(JobsTest.feature(node)).with(DrainTest.feature(node)));
+    try (LoneDaemon node = new LoneDaemon()) {
+      node.features().stream().filter(it -> !(it instanceof Targets)).forEach(service::with);
+      Site site = new Site(service);
       document = JsonMapper.shared().readTree(site.get("/api/v1/openapi.json").body());
       current.addAll(site.router.routes());
     }

@@ -2,7 +2,6 @@ package io.ringdaemon.daemon.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.LoneNode;
 import io.ringdaemon.daemon.disk.CheckedLines;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.local.RealThreads;
@@ -16,6 +15,7 @@ import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.whole.LoneDaemon;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +36,7 @@ public class EtcdClustersTest {
   private final Host two = new Host("two");
 
   /** Its endpoint answers with the ID b. */
-  public static Feature feature(LoneNode node, Path folder) {
+  public static Feature feature(LoneDaemon node, Path folder) {
     DataDir dir = DataDir.open(folder.resolve("etcd"), node.world.loop());
     var clusters =
         new EtcdClusters(new CheckedLines(dir, dir.resolve("ids")), "", node.world::nanoTime);

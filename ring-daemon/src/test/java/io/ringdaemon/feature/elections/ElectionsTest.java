@@ -4,19 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ringdaemon.LoneMember;
-import io.ringdaemon.LoneNode;
 import io.ringdaemon.client.Candidate;
 import io.ringdaemon.client.LeaderTask;
-import io.ringdaemon.daemon.config.PoolsConfig;
-import io.ringdaemon.feature.workers.LonePools;
 import io.ringdaemon.web.FakeService;
-import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.Views;
 import io.ringdaemon.web.http.Accounts;
+import io.ringdaemon.whole.LoneDaemon;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,29 +24,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Routes, the page and the Java candidate, with the real rules on one node. */
-public class ElectionsTest {
+class ElectionsTest {
   private static final ConditionFactory SOON = await().atMost(Duration.ofMinutes(1));
   private static final LeaderTask UNTIL_INTERRUPTED = term -> new CountDownLatch(1).await();
 
-  private final LoneNode node = new LoneNode();
+  private final LoneDaemon node = new LoneDaemon();
   private Site site;
 
-  public static Feature feature(LoneNode node, Path folder) {
-    return new ApplicationElections(
-        LonePools.source(new Candidates(), node, folder),
-        LoneMember.NODE.name(),
-        () -> "192.0.2.1",
-        Runnable::run,
-        new PoolsConfig(false, Duration.ZERO, List.of(), false));
-  }
-
   @BeforeEach
-  void start(@TempDir Path folder) {
-    site =
-        node.site(new FakeService().with(Views.ring("default", 3, "")).with(feature(node, folder)));
+  void start() {
+    site = node.site(node.service().with(Views.ring("default", 3, "")));
   }
 
   @AfterEach
@@ -63,7 +47,7 @@ public class ElectionsTest {
     return Candidate.of(election)
         .id(id)
         .log((level, text) -> {})
-        .transport(LonePools.transport(site));
+        .transport(LoneDaemon.transport(site));
   }
 
   private String health() {
@@ -110,7 +94,7 @@ public class ElectionsTest {
       eligible.set(true);
       SOON.until(() -> health().contains("has failed on second"));
       assertThat(health()).doesNotContain("no database");
-      Site reader = new Site(site.service, Accounts.parse("accounts", "reader anonymous"));
+      Site reader = node.site(site.service, Accounts.parse("accounts", "reader anonymous"));
       for (String path :
           List.of(
               "/elections",

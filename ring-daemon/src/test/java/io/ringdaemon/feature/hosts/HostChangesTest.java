@@ -2,7 +2,6 @@ package io.ringdaemon.feature.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.LoneNode;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.vote.StampedList;
@@ -12,6 +11,7 @@ import io.ringdaemon.vote.VoterList;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Site;
+import io.ringdaemon.whole.LoneDaemon;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,16 +28,16 @@ public class HostChangesTest {
   private static final NodeLife SELF = new NodeLife("self", 1);
 
   /** This node isn't one of the voters. */
-  public static Feature feature(LoneNode node) {
+  public static Feature feature(LoneDaemon node) {
     return feature(node, "other:1", "");
   }
 
-  private static Feature feature(LoneNode node, String voter, String refusal) {
+  private static Feature feature(LoneDaemon node, String voter, String refusal) {
     return feature(node, voter, vote -> CompletableFuture.completedFuture(refusal));
   }
 
   private static Feature feature(
-      LoneNode node, String voter, Function<Vote, CompletionStage<String>> reload) {
+      LoneDaemon node, String voter, Function<Vote, CompletionStage<String>> reload) {
     var voters = new VoterList(List.of(voter));
     Vote vote =
         node.create(
@@ -65,7 +65,7 @@ public class HostChangesTest {
 
   @Test
   void aVoterCannotRetireAndARefusedReloadSaysWhy() {
-    try (LoneNode node = new LoneNode()) {
+    try (LoneDaemon node = new LoneDaemon()) {
       Site site = node.site(new FakeService().with(feature(node, "self:1", "not YAML")));
       assertThat(site.postJson("/api/v1/retire", "").body()).contains("409", "is a voter");
       assertThat(site.postJson("/api/v1/rings/default/voters/reload", "").body())
@@ -75,7 +75,7 @@ public class HostChangesTest {
 
   @Test
   void aReloadAnswersWithTheNewListAlthoughTheLoopTakesItUpLate() {
-    try (LoneNode node = new LoneNode()) {
+    try (LoneDaemon node = new LoneDaemon()) {
       Function<Vote, CompletionStage<String>> late =
           vote -> {
             CompletableFuture<String> done = new CompletableFuture<>();
@@ -107,7 +107,7 @@ public class HostChangesTest {
           """)
   @Tag("slow")
   void aMalformedChangeIsRefusedWithItsCause(String body, String cause) {
-    try (LoneNode node = new LoneNode()) {
+    try (LoneDaemon node = new LoneDaemon()) {
       Site site = node.site(new FakeService().with(feature(node)));
       assertThat(site.postJson("/api/v1/rings/default/voters", body).body()).contains("400", cause);
     }

@@ -2,24 +2,26 @@ package io.ringdaemon.feature.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.LoneNode;
+import io.ringdaemon.LoneMember;
 import io.ringdaemon.daemon.config.HookConfig;
-import io.ringdaemon.daemon.config.JobsConfig;
 import io.ringdaemon.daemon.hooks.ChatServices;
+import io.ringdaemon.kv.InMemoryKvStore;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.member.RingMember;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.text.PercentEncoding;
-import io.ringdaemon.web.FakeService;
+import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.web.Site;
+import io.ringdaemon.whole.LoneDaemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,14 +31,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class JobHooksTest {
   private static final String JOB = "/api/v1/jobs/nightly";
   private static final long MINUTE = 60_000;
-  private static final Duration SOON = Duration.ofMinutes(1);
-
-  private final LoneNode node = new LoneNode();
-
-  @AfterEach
-  void stop() {
-    node.close();
-  }
 
   @ParameterizedTest
   @CsvSource({
@@ -74,10 +68,14 @@ class JobHooksTest {
     for (String state : runs.split(" ", -1)) {
       job.addRuns(JobRun.newBuilder().setState(State.valueOf(state)));
     }
+    VirtualTime.Node loop = new VirtualTime(1).node();
+    KvStore store = new InMemoryKvStore(loop.world());
+    AtomicReference<RingMember> member = new AtomicReference<>();
+    loop.enter(() -> member.set(LoneMember.start(loop.world(), store)));
     var ring =
         new JobRing(
-            node.member,
-            node.store,
+            member.get(),
+            store,
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
@@ -95,40 +93,45 @@ class JobHooksTest {
   @Tag("slow")
   void commandsRunOnceAndOneThatFailsIsReported(@TempDir Path folder) throws IOException {
     Path log = Files.createFile(folder.resolve("log"));
-    HookConfig note = hook("echo $JOB_EVENT $JOB_NAME $JOB_HOST $JOB_EXIT_CODE >> " + log);
-    var config = new JobsConfig(List.of(hook("exit 9"), note), List.of(), List.of(note));
-    Site site = node.site(new FakeService().with(JobsTest.feature(node, config)));
-    node.runByItself();
+    String note =
+        "{command: [sh, -c, 'echo $JOB_EVENT $JOB_NAME $JOB_HOST $JOB_EXIT_CODE >> %s']}"
+            .formatted(log);
+    try (var node =
+        new LoneDaemon(
+            "jobs.on_failure=[{command: [sh, -c, exit 9]}, %s]".formatted(note),
+            "jobs.on_recovery=[%s]".formatted(note))) {
+      Site site = node.site();
 
-    site.postJson(JOB + "/begin?every=1h", "");
-    site.postJson(JOB + "/end?exit_code=3", "");
-    Awaitility.await().atMost(SOON).until(() -> Files.size(log) > 0);
-    site.postJson(JOB + "/begin?every=1h&now", "");
-    site.postJson(JOB + "/end?exit_code=0", "");
-    Awaitility.await().atMost(SOON).until(() -> Files.readAllLines(log).size() > 1);
+      site.postJson(JOB + "/begin?every=1h", "");
+      site.postJson(JOB + "/end?exit_code=3", "");
+      node.runUntil(() -> log.toFile().length() > 0);
+      long first = Files.size(log);
+      site.postJson(JOB + "/begin?every=1h&now", "");
+      site.postJson(JOB + "/end?exit_code=0", "");
+      node.runUntil(() -> log.toFile().length() > first);
 
-    assertThat(Files.readAllLines(log))
-        .containsExactly("failure nightly node 3", "recovery nightly node 0");
-    assertThat(site.get("/api/v1/health").body()).contains("jobs.on_failure sh: failed");
+      assertThat(Files.readAllLines(log))
+          .containsExactly("failure nightly host-1 3", "recovery nightly host-1 0");
+      assertThat(site.get("/api/v1/health").body()).contains("jobs.on_failure sh: failed");
+    }
   }
 
   @Test
   @Tag("slow")
   void everyKindOfEventArrivesInEveryChatAndItsReasonMentionsNobody() {
-    try (ChatServices chats = new ChatServices()) {
-      var config = new JobsConfig(chats.hooks(), chats.hooks(), chats.hooks());
-      Site site = node.site(new FakeService().with(JobsTest.feature(node, config)));
-      node.runByItself();
+    try (ChatServices chats = new ChatServices();
+        var node = withHooksForAllEvents(chats.hooks())) {
+      Site site = node.site();
 
       post(site, JOB + "/begin?every=1h");
       post(site, JOB + "/end?exit_code=3&reason=" + PercentEncoding.encode(ChatServices.MENTIONS));
-      awaitInEveryChat(chats, "exit code 3. " + ChatServices.MENTIONS);
+      awaitInEveryChat(node, chats, "exit code 3. " + ChatServices.MENTIONS);
       post(site, JOB + "/begin?every=1h&now");
       post(site, JOB + "/end?exit_code=0");
-      awaitInEveryChat(chats, "Job nightly: healthy.");
+      awaitInEveryChat(node, chats, "Job nightly: healthy.");
       post(site, "/api/v1/jobs/often/begin?every=1s&overdue=2s");
       post(site, "/api/v1/jobs/often/end?exit_code=0");
-      awaitInEveryChat(chats, "Job often: overdue.");
+      awaitInEveryChat(node, chats, "Job often: overdue.");
     }
   }
 
@@ -137,14 +140,19 @@ class JobHooksTest {
     assertThat(response.status()).as(response.body()).isBetween(200, 204);
   }
 
-  private static void awaitInEveryChat(ChatServices chats, String text) {
-    Awaitility.await()
-        .atMost(SOON)
-        .untilAsserted(
-            () -> assertThat(chats.channels()).allMatch(it -> it.toString().contains(text)));
+  private static void awaitInEveryChat(LoneDaemon node, ChatServices chats, String text) {
+    node.runUntil(() -> chats.channels().stream().allMatch(it -> it.toString().contains(text)));
   }
 
-  private static HookConfig hook(String script) {
-    return new HookConfig("", List.of("sh", "-c", script), "", HookConfig.Format.AUTO, SOON, 0);
+  private static LoneDaemon withHooksForAllEvents(List<HookConfig> webhooks) {
+    List<String> hooks =
+        webhooks.stream()
+            .map(
+                it ->
+                    "{webhook: '%s', format: %s}"
+                        .formatted(it.webhook(), it.format().name().toLowerCase(Locale.ROOT)))
+            .toList();
+    return new LoneDaemon(
+        "jobs.on_failure=" + hooks, "jobs.on_overdue=" + hooks, "jobs.on_recovery=" + hooks);
   }
 }

@@ -2,8 +2,6 @@ package io.ringdaemon.feature.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.LoneNode;
-import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
 import io.ringdaemon.web.api.PrometheusMetrics;
@@ -12,6 +10,7 @@ import io.ringdaemon.web.http.Accounts;
 import io.ringdaemon.web.http.CsrfGuard;
 import io.ringdaemon.web.http.Gate;
 import io.ringdaemon.web.http.PlainHttp;
+import io.ringdaemon.whole.LoneDaemon;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -20,8 +19,8 @@ import org.junit.jupiter.api.Test;
 class JobPageTest {
   private static final String PAGE = "/jobs?job=ring";
 
-  private final LoneNode node = new LoneNode();
-  private final Site site = node.site(new FakeService().with(JobsTest.feature(node)));
+  private final LoneDaemon node = new LoneDaemon();
+  private final Site site = node.site();
 
   @AfterEach
   void close() {

@@ -3,7 +3,6 @@ package io.ringdaemon.feature.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.LoneMember;
-import io.ringdaemon.LoneNode;
 import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.config.JobsConfig;
 import io.ringdaemon.daemon.hooks.EventHooks;
@@ -19,9 +18,9 @@ import io.ringdaemon.member.RingMember;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.time.World;
-import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Site;
+import io.ringdaemon.whole.LoneDaemon;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -29,17 +28,6 @@ import org.junit.jupiter.api.Test;
 
 public class JobsTest {
   private static final String JOB = "/api/v1/jobs/nightly";
-
-  public static Feature feature(LoneNode node) {
-    return feature(node, Defaults.CONFIG.jobs());
-  }
-
-  static Feature feature(LoneNode node, JobsConfig hooks) {
-    JobMember member =
-        node.create(
-            () -> new JobMember(node.world, node.store, LoneMember.NODE, node.member, null));
-    return feature(node.world, node.store, node.member, member, hooks);
-  }
 
   static Feature feature(World world, KvStore store, RingMember ring, JobMember member) {
     return feature(world, store, ring, member, Defaults.CONFIG.jobs());
@@ -85,8 +73,8 @@ public class JobsTest {
 
   @Test
   void failuresAppearOnThePageInTheHealthAndInMetrics() {
-    try (LoneNode node = new LoneNode()) {
-      Site site = node.site(new FakeService().with(feature(node)));
+    try (LoneDaemon node = new LoneDaemon()) {
+      Site site = node.site();
       for (String more : List.of("", "&now")) {
         assertThat(site.postJson(JOB + "/begin?every=1d" + more, "").status()).isEqualTo(200);
         assertThat(site.postJson(JOB + "/begin?every=24h", "").status()).isEqualTo(409);
@@ -94,7 +82,7 @@ public class JobsTest {
             .isEqualTo(204);
         assertThat(site.get("/api/v1/health").body()).contains("Jobs that are failing: nightly.");
       }
-      assertThat(site.page("/jobs").body()).contains("failed on node", "jobs?job=nightly");
+      assertThat(site.page("/jobs").body()).contains("failed on host-1", "jobs?job=nightly");
       assertThat(site.page("/jobs?job=nightly").body()).contains("Exit code 3. &lt;b&gt;full.");
       assertThat(site.get("/metrics").body())
           .contains("ring_daemon_job_failures{name=\"nightly\"} 2");
@@ -108,8 +96,8 @@ public class JobsTest {
 
   @Test
   void aLineThatSharesItsNameIsRefusedWithTheReasonAndIsAWarning() {
-    try (LoneNode node = new LoneNode()) {
-      Site site = node.site(new FakeService().with(feature(node)));
+    try (LoneDaemon node = new LoneDaemon()) {
+      Site site = node.site();
       site.postJson(JOB + "/begin?every=1h", "");
       assertThat(site.postJson(JOB + "/begin?every=24h", "").body())
           .containsPattern("\"skipped\": ?true")
@@ -123,8 +111,8 @@ public class JobsTest {
 
   @Test
   void standardErrorHasItsOwnRouteAndIsNotInTheSharedValue() {
-    try (LoneNode node = new LoneNode()) {
-      Site site = node.site(new FakeService().with(feature(node)));
+    try (LoneDaemon node = new LoneDaemon()) {
+      Site site = node.site();
       site.postJson(JOB + "/begin?every=1h", "");
       site.postJson(JOB + "/end?exit_code=1&stderr=hush", "");
       Job job = node.create(() -> node.store.get(JobMember.key(node.member))).job("nightly");
@@ -137,8 +125,8 @@ public class JobsTest {
   @Test
   @Tag("slow")
   void theNumberOfNamesIsLimited() {
-    try (LoneNode node = new LoneNode()) {
-      Site site = node.site(new FakeService().with(feature(node)));
+    try (LoneDaemon node = new LoneDaemon()) {
+      Site site = node.site();
       site.postJson(JOB + 0 + "/begin?every=1h", "");
       node.await(node.create(() -> node.store.cas(JobMember.key(node.member), JobsTest::filled)));
       assertThat(site.postJson(JOB + 9_999 + "/begin?every=1h", "").status()).isEqualTo(200);

@@ -3,15 +3,12 @@ package io.ringdaemon.feature.pools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringdaemon.LoneNode;
 import io.ringdaemon.daemon.console.JsonTree;
-import io.ringdaemon.feature.elections.ElectionsTest;
-import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
 import io.ringdaemon.web.http.Accounts;
+import io.ringdaemon.whole.LoneDaemon;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +17,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
@@ -33,19 +29,14 @@ class ListApiTest {
   private static final String WORKER = "the-token-of-a-worker";
   private static final String LIST = "{\"items\": [{\"name\": \"door\", \"data\": \"tulip\"}]}";
 
-  private final LoneNode node = new LoneNode();
+  private final LoneDaemon node = new LoneDaemon();
   private Site site;
 
   @BeforeEach
-  void start(@TempDir Path folder) {
+  void start() {
     String accounts =
         "operator token a %s\nworker token b %s\nreader anonymous".formatted(OPERATOR, WORKER);
-    site =
-        node.site(
-            new FakeService()
-                .with(PoolsTest.feature(node, folder))
-                .with(ElectionsTest.feature(node, folder)),
-            Accounts.parse("accounts", accounts));
+    site = node.site(node.service(), Accounts.parse("accounts", accounts));
   }
 
   @AfterEach

@@ -3,9 +3,6 @@ package io.ringdaemon.feature.pools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringdaemon.LoneMember;
-import io.ringdaemon.LoneNode;
-import io.ringdaemon.feature.elections.ElectionsTest;
 import io.ringdaemon.model.Spread;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.web.Build;
@@ -15,8 +12,8 @@ import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
 import io.ringdaemon.web.Views;
 import io.ringdaemon.web.http.Accounts;
+import io.ringdaemon.whole.LoneDaemon;
 import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -29,7 +26,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -72,17 +68,16 @@ final class PoolPagesTest {
     }
   }
 
-  private final LoneNode node = new LoneNode();
-  private final FakeService service = new FakeService();
+  private final LoneDaemon node = new LoneDaemon();
+  private final FakeService service = node.service();
   private Site operator;
   private Site reader;
 
   @BeforeEach
-  void start(@TempDir Path folder) {
-    service.with(PoolsTest.feature(node, folder)).with(ElectionsTest.feature(node, folder));
+  void start() {
     node.runByItself();
-    operator = new Site(service);
-    reader = new Site(service, Accounts.parse("accounts", "reader anonymous"));
+    operator = node.site(service);
+    reader = node.site(service, Accounts.parse("accounts", "reader anonymous"));
   }
 
   @AfterEach
@@ -134,19 +129,10 @@ final class PoolPagesTest {
     hold(candidates + "second", "10m", 1);
     service.with(
         Views.applications(
-            "cache", 1, Spread.HOSTS, "a@" + LoneMember.NODE.name())); // or it wouldn't be missed
+            "cache", 1, Spread.HOSTS, "a@" + LoneDaemon.NAME)); // or it wouldn't be missed
     service.members.add(
         new MemberStatus(
-            LoneMember.NODE.name(),
-            began,
-            "",
-            "dead",
-            "",
-            began,
-            began,
-            "",
-            Build.parse(""),
-            false));
+            LoneDaemon.NAME, began, "", "dead", "", began, began, "", Build.parse(""), false));
 
     Page overview = Page.open(reader, "/");
     assertThat(overview.html).contains("600 items, 1 worker");

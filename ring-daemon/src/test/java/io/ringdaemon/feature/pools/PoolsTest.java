@@ -4,19 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ringdaemon.LoneMember;
-import io.ringdaemon.LoneNode;
 import io.ringdaemon.client.ItemTask;
 import io.ringdaemon.client.Worker;
-import io.ringdaemon.daemon.config.PoolsConfig;
-import io.ringdaemon.daemon.local.RealThreads;
-import io.ringdaemon.daemon.work.GuardWatch;
-import io.ringdaemon.feature.workers.LonePools;
-import io.ringdaemon.web.FakeService;
-import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
-import java.nio.file.Path;
+import io.ringdaemon.whole.LoneDaemon;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,35 +22,21 @@ import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Routes, pages and the Java worker, with the real rules on one node. */
-public class PoolsTest {
+class PoolsTest {
   private static final String POOL = "/api/v1/pools/cameras";
   private static final Map<String, String> JSON = Map.of("content-type", "application/json");
 
-  @TempDir Path folder;
-
-  public static Feature feature(LoneNode node, Path folder) {
-    return new Pools(
-        LonePools.source(new PoolWorkers(), node, folder),
-        LoneMember.NODE.name(),
-        () -> "192.0.2.1",
-        Runnable::run,
-        new PoolsConfig(false, Duration.ZERO, List.of(), false),
-        new GuardWatch(false, (pause, task) -> {}),
-        RealThreads.INSTANCE.chance()::nextLong);
-  }
-
   private static Worker.Builder worker(Site site, String pool) {
-    return Worker.of(pool).log((level, text) -> {}).transport(LonePools.transport(site));
+    return Worker.of(pool).log((level, text) -> {}).transport(LoneDaemon.transport(site));
   }
 
   @Test
   @Tag("slow")
   void aWorkerInTheBackgroundWaitsForItsPoolAndAProgramCreatesItOnlyOnce() throws Exception {
-    try (LoneNode node = new LoneNode()) {
-      Site site = node.site(new FakeService().with(feature(node, folder)));
+    try (LoneDaemon node = new LoneDaemon()) {
+      Site site = node.site(node.service());
       node.runByItself();
       Set<String> running = ConcurrentHashMap.newKeySet();
       List<String> log = new CopyOnWriteArrayList<>();
@@ -100,8 +78,8 @@ public class PoolsTest {
   @Test
   @Tag("slow")
   void aWorkerGetsItemsAndIsFoundAndShown() throws Exception {
-    try (LoneNode node = new LoneNode()) {
-      Site site = node.site(new FakeService().with(feature(node, folder)));
+    try (LoneDaemon node = new LoneDaemon()) {
+      Site site = node.site(node.service());
       node.runByItself();
       site.ask("PUT", POOL, JSON, "{\"items\": [\"door\", \"<b>/a b\", \"door\", \"yard\"]}");
       assertThat(site.get("/api/v1/health").body())
@@ -154,8 +132,8 @@ public class PoolsTest {
           item.await(Duration.ofMinutes(10));
         };
     ConditionFactory soon = await().atMost(Duration.ofMinutes(2));
-    try (LoneNode node = new LoneNode()) {
-      Site site = node.site(new FakeService().with(feature(node, folder)));
+    try (LoneDaemon node = new LoneDaemon()) {
+      Site site = node.site(node.service());
       node.runByItself();
       site.ask("PUT", POOL, JSON, "{\"items\": [\"door\"]}");
       try (Worker stuck =
@@ -193,8 +171,8 @@ public class PoolsTest {
 
   @Test
   void badInputNamesItsCauseAndChangesNothing() {
-    try (LoneNode node = new LoneNode()) {
-      Site site = node.site(new FakeService().with(feature(node, folder)));
+    try (LoneDaemon node = new LoneDaemon()) {
+      Site site = node.site(node.service());
       site.ask("PUT", POOL, JSON, "{\"count\": 1}");
       String before = site.get(POOL).body();
       String many =

@@ -2,7 +2,8 @@ package io.ringdaemon.feature.registrations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.LoneNode;
+import io.ringdaemon.kv.InMemoryKvStore;
+import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.model.ApplicationRingCodec;
 import io.ringdaemon.model.Registrant;
 import io.ringdaemon.model.RingDesc;
@@ -15,6 +16,7 @@ import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
 import io.ringdaemon.web.Views;
+import io.ringdaemon.whole.LoneDaemon;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -28,15 +30,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The routes, with a real registrar. */
-public final class RegistrationsTest {
-  private static final LoneNode NODE = new LoneNode();
+final class RegistrationsTest {
+  private static final LoneDaemon NODE = new LoneDaemon();
+  private static final KvStore STORE = new InMemoryKvStore(NODE.world);
   private static final AtomicInteger RINGS = new AtomicInteger();
 
   private final String ring = "cache-" + RINGS.incrementAndGet();
   private final Site site =
       NODE.site(new FakeService().with(Views.ring("default", 1, "a:ACTIVE:1")).with(feature(NODE)));
 
-  public static Feature feature(LoneNode node) {
+  /** With a small share of the heap, and a store of its own. */
+  private static Feature feature(LoneDaemon node) {
     Registrar registrar =
         node.create(
             () -> {
@@ -44,7 +48,7 @@ public final class RegistrationsTest {
                   new Registrar(
                       node.world,
                       new NodeLife("host", 1),
-                      node.store,
+                      STORE,
                       any -> new Liveness.Report(Liveness.State.ALIVE, Instant.EPOCH),
                       1 << 20,
                       (ring, event) -> {});
@@ -78,7 +82,7 @@ public final class RegistrationsTest {
   }
 
   private RingDesc stored() {
-    return NODE.create(() -> NODE.store.get(ApplicationRingCodec.key(ring)));
+    return NODE.create(() -> STORE.get(ApplicationRingCodec.key(ring)));
   }
 
   @Test
@@ -215,9 +219,7 @@ public final class RegistrationsTest {
     waiting.cancel(false);
     long left = NODE.world.nanoTime();
 
-    NODE.runUntil(
-        "it has expired",
-        () -> stored().instance("w").orElseThrow().registrant().orElseThrow().expired());
+    NODE.runUntil(() -> stored().instance("w").orElseThrow().registrant().orElseThrow().expired());
     assertThat(Duration.ofNanos(NODE.world.nanoTime() - left)).isLessThan(Duration.ofMinutes(1));
   }
 

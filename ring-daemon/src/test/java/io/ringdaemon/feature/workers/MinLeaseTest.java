@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.feature.elections.Candidates;
 import io.ringdaemon.feature.pools.PoolWorkers;
+import io.ringdaemon.gossip.mesh.peers.ClusterLabel;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,12 @@ class MinLeaseTest {
   private static Duration lease(WorkerKind kind, String body) {
     return Duration.ofMillis(
         RenewalBody.read(
-                kind, "w", body, () -> "192.0.2.1", Duration.ofSeconds(60), LonePools.LABEL)
+                kind,
+                "w",
+                body,
+                () -> "192.0.2.1",
+                Duration.ofSeconds(60),
+                new ClusterLabel("production", true))
             .getWorker()
             .getLease());
   }

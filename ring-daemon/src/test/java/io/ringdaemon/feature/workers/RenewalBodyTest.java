@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RenewalBodyTest {
   private static PoolRenewal read(WorkerKind kind, String fields) {
     String json = ("{'incarnation': 'i', " + fields + "}").replace('\'', '"');
-    return RenewalBody.read(kind, "w", json, () -> "192.0.2.1", Duration.ZERO, LonePools.LABEL);
+    return RenewalBody.read(
+        kind, "w", json, () -> "192.0.2.1", Duration.ZERO, new ClusterLabel("production", true));
   }
 
   @ParameterizedTest
