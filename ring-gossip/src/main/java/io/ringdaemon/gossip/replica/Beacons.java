@@ -70,6 +70,11 @@ final class Beacons {
     return beacon.node();
   }
 
+  /** This node has no peer. The time until one returns says nothing about the speed of gossip. */
+  void dropAll() {
+    newest.clear();
+  }
+
   /** The age of the beacon on arrival. */
   Duration age(String name) {
     Received received = newest.get(name);

@@ -313,6 +313,7 @@ public final class Replica {
   /** A gossip round: sends queued changes to {@code receivers}, a selection of {@code allPeers}. */
   public List<Directive> broadcast(List<NodeLife> receivers, int allPeers, long nanos) {
     if (receivers.isEmpty()) {
+      beacons.dropAll();
       return List.of();
     }
     List<BroadcastQueue.Pick> picks =

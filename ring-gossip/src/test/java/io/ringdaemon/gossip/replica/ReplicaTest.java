@@ -300,6 +300,14 @@ class ReplicaTest {
   }
 
   @Test
+  void aBeaconDoesNotWaitForAPeerThatIsOff() {
+    assertThat(replica.beacon(PEER, 0)).isNotEmpty();
+    assertThat(replica.broadcast(List.of(), 0, 70_000_000)).isEmpty();
+
+    assertThat(replica.broadcast(List.of(OTHER), 1, Duration.ofMinutes(1).toNanos())).isEmpty();
+  }
+
+  @Test
   void onlyOneOfManyBeaconsIsRelayed() {
     for (int i = 0; i < 100; i++) {
       Message sent = new Updates(List.of(), List.of(new Beacon("n" + i, 1, 1, 5)));
