@@ -11,10 +11,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class EligibilityTest {
+  private final Probations probations = new Probations();
+  private final Abstentions abstentions = new Abstentions();
   private final Eligibility eligibility =
       new Eligibility(
           new Election.Config("a", new NodeLife("a", 1), Policy.LOWEST_TOKEN, Duration.ZERO, 0),
-          TestRing.ring("a:10"));
+          TestRing.ring("a:10"),
+          probations,
+          abstentions);
 
   private static ElectionView view(String ring, LeaderRecord record) {
     return new ElectionView(
@@ -27,20 +31,20 @@ class EligibilityTest {
 
   @Test
   void aLongerProbationIsNotShortened() {
-    eligibility.putOnProbation("a", Duration.ofSeconds(10), 0);
-    eligibility.putOnProbation("a", Duration.ofSeconds(1), 0);
-    assertThat(eligibility.onProbation("a", Duration.ofSeconds(9).toNanos())).isTrue();
-    assertThat(eligibility.onProbation("a", Duration.ofSeconds(10).toNanos())).isFalse();
+    probations.add("a", Duration.ofSeconds(10), 0);
+    probations.add("a", Duration.ofSeconds(1), 0);
+    assertThat(probations.has("a", Duration.ofSeconds(9).toNanos())).isTrue();
+    assertThat(probations.has("a", Duration.ofSeconds(10).toNanos())).isFalse();
   }
 
   @Test
   void anAbstentionThatTheRecordNoLongerHasDoesNotCount() {
     Abstention minute = Abstention.from(TestRing.START, Duration.ofMinutes(1), 0);
     ElectionView view = view("a:10", LeaderRecord.EMPTY.withAbstention("a", minute));
-    eligibility.onRecord(view.record(), 0);
-    assertThat(eligibility.abstention("a", view)).contains(minute);
-    eligibility.onRecord(LeaderRecord.EMPTY, 0);
-    assertThat(eligibility.abstention("a", view)).isEmpty();
+    abstentions.onRecord(view.record(), 0);
+    assertThat(abstentions.of("a", view)).contains(minute);
+    abstentions.onRecord(LeaderRecord.EMPTY, 0);
+    assertThat(abstentions.of("a", view)).isEmpty();
   }
 
   /** Or one message could keep all instances from leading. */
@@ -55,12 +59,11 @@ class EligibilityTest {
             .withAbstention("a", resignation)
             .withAbstention("b", resignation)
             .withAbstention("c", later);
-    eligibility.onRecord(record, 0);
+    abstentions.onRecord(record, 0);
     long after = Eligibility.PROBATION.toNanos();
     for (String id : List.of("a", "b", "c")) {
-      assertThat(eligibility.abstention(id, viewAt(after - 1, record))).as(id).isPresent();
-      assertThat(eligibility.abstention(id, viewAt(after, record)).isPresent())
-          .isEqualTo(id.equals("a"));
+      assertThat(abstentions.of(id, viewAt(after - 1, record))).as(id).isPresent();
+      assertThat(abstentions.of(id, viewAt(after, record)).isPresent()).isEqualTo(id.equals("a"));
     }
   }
 
