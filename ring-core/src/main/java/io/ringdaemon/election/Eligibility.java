@@ -230,8 +230,9 @@ final class Eligibility {
   Optional<Abstention> toWrite(ElectionView view, boolean active) {
     long elapsed = view.nanoTime() - lastAbstention;
     boolean isUnable = hiddenObstacle(view).isPresent();
-    if (isUnable || isStalling(view)) {
-      if (abstains ? elapsed > REPEAT.toNanos() : active && isAwaited(view)) {
+    boolean isRecovering = isRecovering(view);
+    if (isUnable || isRecovering || isStalling(view)) {
+      if (abstains ? elapsed > REPEAT.toNanos() : active && (isRecovering || isAwaited(view))) {
         abstains = true;
         // It replaces the abstention of a probation, so it must last as long.
         Duration lasts =
@@ -244,6 +245,15 @@ final class Eligibility {
     return elapsed > REPEAT_WITHDRAWAL.toNanos() && mustWithdraw(view)
         ? write(Duration.ZERO, view)
         : Optional.empty();
+  }
+
+  /**
+   * Whether this node must wait because it was unhealthy as the leader. Others know that only if
+   * its bad health has reached them before the end of its claim. While no instance is a candidate,
+   * it says nothing, so that it stays the first choice as the caretaker.
+   */
+  private boolean isRecovering(ElectionView view) {
+    return probations.isRecovering(selfId, view.nanoTime()) && electorate(view).hasAny(any -> true);
   }
 
   /** Whether the others, who can't see this node's obstacle, expect it to claim the lead. */

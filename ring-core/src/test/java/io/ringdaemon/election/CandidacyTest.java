@@ -654,7 +654,7 @@ class CandidacyTest {
       see("me:10 b:20 c:30");
       pass(10_000);
     }
-    assertThat(abstentions()).isEmpty();
+    assertThat(done).noneMatch(it -> it.toString().contains("the store refuses its lock"));
   }
 
   /** Others count the 30 s from its arrival. */
@@ -668,14 +668,41 @@ class CandidacyTest {
 
   @Test
   void aNodeCanLeadFiveSecondsAfterItIsHealthyAgainHoweverLongThatTook() {
+    seen = "me:10 b:20";
+    lead();
+    see("me:10% b:20");
+    pass(7_000);
+    see("me:10 b:20");
+    pass(4_500);
+    assertThat(leads()).isFalse();
+    pass(750);
+    assertThat(leads()).isTrue();
+  }
+
+  /** Others may hear of the release before they hear of the bad health. */
+  @Test
+  void aLeaderThatFailsItsCheckAbstainsAtOnceAndUntilItHasRecovered() {
+    seen = "me:10 b:20";
+    lead();
+    see("me:10% b:20");
+    assertThat(abstentions()).containsExactly(30L);
+
+    hear(claim(heard.epoch() + 1, "b"));
+    see("me:10 b:20");
+    pass(4_500);
+    assertThat(heard.abstentions().get("me").lastResort()).isTrue();
+    pass(750);
+    assertThat(heard.abstentions().get("me")).matches(it -> it.until() == it.since());
+  }
+
+  @Test
+  void aNodeThatRecoversLeadsAfterAMomentIfNoOtherCan() {
     seen = "me:10";
     lead();
     see("me:10%");
     pass(7_000);
     see("me:10");
-    pass(4_500);
-    assertThat(leads()).isFalse();
-    pass(750);
+    pass(1_250);
     assertThat(leads()).isTrue();
   }
 
