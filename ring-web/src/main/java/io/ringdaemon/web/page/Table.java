@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -57,6 +58,11 @@ public final class Table<T> {
    */
   public record Action(
       String verb, String object, boolean destroys, Map<String, String> fields, String input) {
+    /** The fields are sorted, so that each process renders the same page. */
+    public Action {
+      fields = new TreeMap<>(fields);
+    }
+
     public Action(String verb, String object, boolean destroys, Map<String, String> fields) {
       this(verb, object, destroys, fields, "");
     }
