@@ -117,6 +117,10 @@ final class Electorate {
     return candidates;
   }
 
+  Optional<Instance> first() {
+    return candidates.isEmpty() ? Optional.empty() : Optional.of(candidates.first());
+  }
+
   boolean hasAny(Predicate<Instance> able) {
     return candidates.stream().anyMatch(able);
   }
@@ -143,8 +147,7 @@ final class Electorate {
         .or(() -> ring.instances().stream().filter(possible).min(policy.order()));
   }
 
-  /** Whether an instance that is up says that its daemon keeps stalling. */
-  static boolean isOverBudget(Instance instance) {
+  private static boolean isOverBudget(Instance instance) {
     return !instance.health().down() && StallLevel.of(instance) == StallLevel.OVER_BUDGET;
   }
 

@@ -63,7 +63,7 @@ final class Eligibility {
     this.electorate = new Electorate(config.policy(), ring);
   }
 
-  private Standings standings(ElectionView view) {
+  Standings standings(ElectionView view) {
     return new Standings(view, electorate(view), probations, abstentions, barred);
   }
 

@@ -4,6 +4,7 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.ring.RingWatcher;
 import io.ringdaemon.time.World;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +97,6 @@ public final class LeaderObserver {
             world.nanoTime(),
             world.now(),
             majority.isPresent());
-    publisher.publish(view, view.held(), time -> false, Optional.empty());
+    publisher.publish(view, view.held(), time -> false, Optional.empty(), Map.of());
   }
 }

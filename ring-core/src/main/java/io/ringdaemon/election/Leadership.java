@@ -1,6 +1,7 @@
 package io.ringdaemon.election;
 
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 
@@ -35,6 +36,7 @@ public final class Leadership {
   private final String selfId;
   private final LongPredicate confirmed;
   private final Optional<Obstacle> obstacle;
+  private final Map<String, String> passedOver;
 
   /**
    * Creates a leadership.
@@ -51,6 +53,20 @@ public final class Leadership {
       String selfId,
       LongPredicate confirmed,
       Optional<Obstacle> obstacle) {
+    this(leader, epoch, since, rules, lowestTokenOwner, selfId, confirmed, obstacle, Map.of());
+  }
+
+  Leadership(
+      Optional<Leader> leader,
+      long epoch,
+      Instant since,
+      Rules rules,
+      Optional<String> lowestTokenOwner,
+      String selfId,
+      LongPredicate confirmed,
+      Optional<Obstacle> obstacle,
+      Map<String, String> passedOver) {
+    this.passedOver = passedOver;
     this.leader = leader;
     this.epoch = epoch;
     this.since = since;
@@ -133,6 +149,14 @@ public final class Leadership {
     return obstacle;
   }
 
+  /**
+   * Why the healthy instance that the policy prefers may not lead, as the rest of a sentence that
+   * begins with it. Empty if it may lead, and for all other instances.
+   */
+  public Optional<String> whyPassedOver(String instanceId) {
+    return Optional.ofNullable(passedOver.get(instanceId));
+  }
+
   /** Whether both have the same leader and the same epoch, regardless of the time. */
   boolean sameLeader(Leadership other) {
     return leader.equals(other.leader) && epoch == other.epoch;
@@ -140,12 +164,13 @@ public final class Leadership {
 
   /** Returns this, with another answer to whether this node may still report that it leads. */
   Leadership confirmed(LongPredicate longer) {
-    return new Leadership(leader, epoch, since, rules, lowestTokenOwner, selfId, longer, obstacle);
+    return new Leadership(
+        leader, epoch, since, rules, lowestTokenOwner, selfId, longer, obstacle, passedOver);
   }
 
   Leadership withLeader(Optional<Leader> other) {
     return new Leadership(
-        other, epoch, since, rules, lowestTokenOwner, selfId, confirmed, obstacle);
+        other, epoch, since, rules, lowestTokenOwner, selfId, confirmed, obstacle, passedOver);
   }
 
   /** Returns this, with the {@link #since} of {@code before} if there was no leader then either. */
@@ -153,7 +178,15 @@ public final class Leadership {
     return before.leader.isPresent()
         ? this
         : new Leadership(
-            leader, epoch, before.since, rules, lowestTokenOwner, selfId, confirmed, obstacle);
+            leader,
+            epoch,
+            before.since,
+            rules,
+            lowestTokenOwner,
+            selfId,
+            confirmed,
+            obstacle,
+            passedOver);
   }
 
   @Override

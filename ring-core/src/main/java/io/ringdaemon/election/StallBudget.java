@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long this process has stood still within the last {@link #WINDOW}, from the lateness
@@ -20,12 +21,21 @@ import java.util.List;
  *       then the leader is within its budget too.
  * </ul>
  *
+ * <p>Patience multiplies the limits. Load often comes in bursts, so a daemon that has lost the lead
+ * to its stalls <i>holds back</i>: it counts as over its budget until it has been steady for {@link
+ * #HOLD_BACK}. Neither changes when operators are warned.
+ *
  * <p>Pure: elapsed nanoseconds are passed in. <b>Bounds:</b> one entry for each late tick in the
  * window.
  */
 final class StallBudget {
   static final Duration WINDOW = Duration.ofSeconds(30);
   static final Duration BUDGET = Duration.ofSeconds(4);
+
+  static final Duration HOLD_BACK = Duration.ofMinutes(10);
+
+  /** A lead that ends this soon after a stall was lost to it. */
+  private static final Duration AFTER_STALL = Duration.ofSeconds(3);
 
   private static final Duration MAX_STEADY = Duration.ofMillis(1_500);
   private static final Duration TIME_TO_ANNOUNCE = Duration.ofMillis(1_500);
@@ -38,14 +48,44 @@ final class StallBudget {
 
   private record Stall(long endedAt, long length) {}
 
+  /** The level that follows from the stalls, with limits that are multiplied by a factor. */
+  private static final class Scale {
+    private final int factor;
+    private StallLevel level = StallLevel.STEADY; // it falls only to STEADY
+    private long unsteadyAt; // when it last was above MAX_STEADY
+
+    Scale(int factor) {
+      this.factor = factor;
+    }
+
+    boolean isOver(long used) {
+      return used > BUDGET.toNanos() * factor;
+    }
+
+    void update(long used, long now) {
+      if (used > MAX_STEADY.toNanos() * factor) {
+        unsteadyAt = now;
+        level =
+            isOver(used) || level == StallLevel.OVER_BUDGET
+                ? StallLevel.OVER_BUDGET
+                : StallLevel.UNSTEADY;
+      } else if (now - unsteadyAt >= RECOVERY.toNanos()) {
+        level = StallLevel.STEADY;
+      }
+    }
+  }
+
   private final Deque<Stall> stalls = new ArrayDeque<>();
   private final long startedAt;
+  private final Scale forLead;
+  private final Scale forWarning = new Scale(1);
   private long lastTick;
-  private StallLevel level = StallLevel.STEADY;
-  private long unsteadyAt; // when it last was above MAX_STEADY
   private long ranOverBudget; // without the stalls; 0 while it is within the budget
+  private @Nullable Long lostLeadAt; // to a stall, within its budget
+  private @Nullable Long holdsBackSince;
 
-  StallBudget(long now) {
+  StallBudget(int patience, long now) {
+    this.forLead = new Scale(patience);
     this.startedAt = now;
     this.lastTick = now;
   }
@@ -74,19 +114,47 @@ final class StallBudget {
       longest = Math.max(longest, stall.length);
     }
     long used = sum - longest;
-    ranOverBudget = used > BUDGET.toNanos() ? ranOverBudget + ran : 0;
-    if (used > MAX_STEADY.toNanos()) {
-      unsteadyAt = now;
-      boolean isOver = used > BUDGET.toNanos() || level == StallLevel.OVER_BUDGET;
-      level = isOver ? StallLevel.OVER_BUDGET : StallLevel.UNSTEADY;
-    } else if (now - unsteadyAt >= RECOVERY.toNanos()) {
-      level = StallLevel.STEADY;
+    ranOverBudget = forLead.isOver(used) ? ranOverBudget + ran : 0;
+    forLead.update(used, now);
+    forWarning.update(used, now);
+    if (holdsBackSince != null && forLead.level != StallLevel.STEADY) {
+      holdsBackSince = now;
+    } else if (holdsBackSince != null && now - holdsBackSince >= HOLD_BACK.toNanos()) {
+      holdsBackSince = null;
     }
   }
 
-  /** What this daemon announces. It falls only to STEADY. */
+  /**
+   * This daemon has stepped down.
+   *
+   * @param bySuspicion whether others replace a leader that they suspect, so that even a short
+   *     stall can cost the lead. The second such loss within {@link #HOLD_BACK} counts.
+   */
+  void onLeadEnded(boolean bySuspicion, long now) {
+    boolean isLostToStall =
+        bySuspicion && !stalls.isEmpty() && now - stalls.getLast().endedAt < AFTER_STALL.toNanos();
+    boolean isRepeated =
+        isLostToStall && lostLeadAt != null && now - lostLeadAt < HOLD_BACK.toNanos();
+    if (endsLead() || isRepeated) {
+      holdsBackSince = now;
+    }
+    if (isLostToStall) {
+      lostLeadAt = now;
+    }
+  }
+
+  boolean holdsBack() {
+    return holdsBackSince != null;
+  }
+
+  /** By the stalls of the last {@link #WINDOW}, whether or not this daemon holds back. */
   StallLevel level() {
-    return level;
+    return forLead.level;
+  }
+
+  /** Whether operators should hear of this daemon's stalls. */
+  boolean deservesWarning() {
+    return forWarning.level == StallLevel.OVER_BUDGET;
   }
 
   /** Whether this daemon, if it leads, should hand over to a STEADY one. */
@@ -97,7 +165,7 @@ final class StallBudget {
   /** What to tell the operator about the instances that are over their budget. */
   static String alert(List<String> ids) {
     String names = String.join(", ", ids.subList(0, Math.min(ids.size(), MAX_NAMES)));
-    return "Hosts that keep stalling: %s%s. They stood still for more than %d s within %d s, and lead only if no steadier host can. Look for swapping, a CPU limit or overload there. This ends after about %d s without stalls."
+    return "Hosts that keep stalling: %s%s. They stood still for more than %d s within %d s, so a steadier host may get the lead. Look for swapping, a CPU limit or overload there. This ends after about %d s without stalls."
         .formatted(
             names,
             ids.size() > MAX_NAMES ? " and %d more".formatted(ids.size() - MAX_NAMES) : "",

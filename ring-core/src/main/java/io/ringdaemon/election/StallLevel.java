@@ -16,6 +16,27 @@ enum StallLevel {
   /** The component of {@code versions}: "stal" in ASCII. */
   static final long COMPONENT = 0x7374616cL;
 
+  /** The component that overrides whether a level deserves a warning: "stlw" in ASCII. */
+  static final long WARNING_COMPONENT = 0x73746c77L;
+
+  private static final long NO_WARNING = 1;
+  private static final long WARNING = 2;
+
+  /** The value of {@link #WARNING_COMPONENT} beside this level; 0 if the level says it all. */
+  long warningNumber(boolean deservesWarning) {
+    if (deservesWarning == (this == OVER_BUDGET)) {
+      return 0;
+    }
+    return deservesWarning ? WARNING : NO_WARNING;
+  }
+
+  /** Whether an instance that is up says that its daemon keeps stalling. */
+  static boolean deservesWarning(Instance instance) {
+    long number = instance.desc().versions().getOrDefault(WARNING_COMPONENT, 0L);
+    return !instance.health().down()
+        && (number == 0 ? of(instance) == OVER_BUDGET : number == WARNING);
+  }
+
   long number() {
     return this == STEADY ? 0 : this == UNSTEADY ? 1 : 2;
   }

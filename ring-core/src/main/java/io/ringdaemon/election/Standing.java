@@ -8,7 +8,7 @@ enum Standing {
   LAST_RESORT("stepped down or stood still lately, so it waits a while"),
 
   /** It leaves the lead to a steadier daemon, see {@link StallBudget}. */
-  STALLING("keeps stalling, and another node can lead"),
+  STALLING("keeps stalling, or did so lately, and another node can lead"),
 
   /** It led and then was unhealthy. That doesn't keep it from becoming the caretaker. */
   RECOVERING("was unhealthy lately, so it waits a while"),

@@ -5,6 +5,7 @@ import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -71,7 +72,20 @@ final class Standings {
     if (abstentions.isLastResort(id, view)) {
       return Standing.LAST_RESORT;
     }
-    return abstention.get().epoch() > 0 ? Standing.RESIGNED : Standing.ABSTAINING;
+    if (abstention.get().epoch() > 0) {
+      return Standing.RESIGNED;
+    }
+    return abstention.get().lastResort() ? Standing.ON_PROBATION : Standing.ABSTAINING;
+  }
+
+  /** Why the policy's first choice may not lead, by its ID; empty if it may. */
+  Map<String, String> passedOver() {
+    return electorate
+        .first()
+        .filter(first -> !mayLead(first))
+        .map(
+            first -> Map.of(first.id(), (givesWay(first) ? Standing.STALLING : of(first)).reason()))
+        .orElse(Map.of());
   }
 
   boolean mayLead(Instance instance) {

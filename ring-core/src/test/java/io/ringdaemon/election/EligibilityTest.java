@@ -7,6 +7,7 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Instance;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -85,6 +86,18 @@ class EligibilityTest {
     var led = LeaderRecord.EMPTY.withClaim(new LeaderRecord.Claim(7, "b", "", "b", 1, 1, false));
 
     assertThat(eligibility.chosen(view("a:10^ b:20^^", led)).map(Instance::id)).contains("b");
+  }
+
+  @Test
+  void theReasonForPassingOverTheLowestTokenIsItsStanding() {
+    var led = LeaderRecord.EMPTY.withClaim(new LeaderRecord.Claim(7, "b", "", "b", 1, 1, false));
+    assertThat(eligibility.standings(view("a:10 b:20", led)).passedOver()).isEmpty();
+    assertThat(eligibility.standings(view("a:10^^ b:20", led)).passedOver())
+        .isEqualTo(Map.of("a", Standing.STALLING.reason()));
+
+    probations.add("a", Duration.ofSeconds(5), 0);
+    assertThat(eligibility.standings(view("a:10 b:20", led)).passedOver())
+        .isEqualTo(Map.of("a", Standing.ON_PROBATION.reason()));
   }
 
   /** They would wait for it, because they don't read its level. */

@@ -9,7 +9,7 @@ class StallBudgetTest {
   private static final long MILLI = 1_000_000;
   private static final long TICK = 250 * MILLI;
 
-  private final StallBudget budget = new StallBudget(0);
+  private StallBudget budget = new StallBudget(1, 0);
   private long now;
 
   private void run(int millis) {
@@ -81,6 +81,57 @@ class StallBudgetTest {
     assertThat(budget.level()).isEqualTo(StallLevel.OVER_BUDGET);
     run(1_000);
     assertThat(budget.level()).isEqualTo(StallLevel.STEADY);
+  }
+
+  @Test
+  void patienceKeepsTheLeadButNotTheWarning() {
+    budget = new StallBudget(4, 0);
+    run(10_000);
+    for (int i = 0; i < 4; i++) {
+      stall(2_000);
+      run(5_000);
+    }
+
+    assertThat(budget.level()).isEqualTo(StallLevel.STEADY);
+    assertThat(budget.endsLead()).isFalse();
+    assertThat(budget.deservesWarning()).isTrue();
+  }
+
+  @Test
+  void aLeaderThatHasGivenWayHoldsBackUntilItHasBeenSteadyForTenMinutes() {
+    run(10_000);
+    stall(4_500);
+    stall(4_500);
+    run(2_000);
+    budget.onLeadEnded(false, now);
+    run(300_000);
+    assertThat(budget.deservesWarning()).isFalse();
+
+    stall(2_000);
+    stall(2_000);
+    run(630_000);
+    assertThat(budget.holdsBack()).isTrue();
+    run(5_000);
+    assertThat(budget.holdsBack()).isFalse();
+  }
+
+  private void loseLeadToAStall(int runsBefore, boolean bySuspicion) {
+    run(runsBefore);
+    stall(1_200);
+    budget.onLeadEnded(bySuspicion, now);
+  }
+
+  @Test
+  void theSecondLossBySuspicionWithinTenMinutesBeginsTheSameWait() {
+    loseLeadToAStall(10_000, true);
+    loseLeadToAStall(601_000, true);
+    loseLeadToAStall(60_000, false);
+    run(60_000);
+    budget.onLeadEnded(true, now); // for another reason
+    assertThat(budget.holdsBack()).isFalse();
+
+    loseLeadToAStall(60_000, true);
+    assertThat(budget.holdsBack()).isTrue();
   }
 
   @Test

@@ -69,13 +69,21 @@ final class RingNotes {
                   : "owns the lowest token (%d)".formatted(leader.owned().at(0)),
               before.isEmpty() ? "" : " among the healthy daemons");
     }
-    return policy == Policy.STICKY_LOWEST_TOKEN.number()
-        ? name + " leads because sticky-lowest-token keeps a leader, even beside a lower token."
-        : "%s leads because %s, which %s, hasn't taken over. That one has only just become healthy, has stepped down, or can't lead."
-            .formatted(
-                name,
-                Wording.shown(rival.get().id()),
-                byAge ? "registered earlier" : "owns a lower token");
+    String first = rival.get().id();
+    Optional<String> reason = status.leadership().flatMap(it -> it.whyPassedOver(first));
+    if (reason.isEmpty() && policy == Policy.STICKY_LOWEST_TOKEN.number()) {
+      return name + " leads because sticky-lowest-token keeps a leader, even beside a lower token.";
+    }
+    String otherwise =
+        status.voters().isEmpty()
+            ? "hasn't taken over"
+            : "doesn't replace a leader that the voters have elected";
+    return "%s leads because %s, which %s, %s."
+        .formatted(
+            name,
+            Wording.shown(first),
+            byAge ? "registered earlier" : "owns a lower token",
+            reason.orElse(otherwise));
   }
 
   private static String confirmation(RingStatus status) {
