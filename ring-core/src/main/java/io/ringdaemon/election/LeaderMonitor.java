@@ -64,6 +64,11 @@ final class LeaderMonitor {
     lockFree = true;
   }
 
+  void onLockHeld() {
+    lockFree = false;
+    successor = Optional.empty();
+  }
+
   /**
    * Whether this node has never seen the holder healthy since the claim arrived. After a partition
    * heals, claims arrive seconds before their holders are seen alive again.

@@ -112,6 +112,10 @@ final class Probations {
     skipped.put(instance.id(), instance.desc());
   }
 
+  void endSkips() {
+    skipped.clear();
+  }
+
   boolean skips(String id) {
     return skipped.containsKey(id);
   }

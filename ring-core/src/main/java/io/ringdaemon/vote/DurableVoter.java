@@ -80,6 +80,18 @@ final class DurableVoter {
     return voter == null || voter.startWait(world.nanoTime()) > 0;
   }
 
+  /** See {@link Voter#onRan}. */
+  void onRan(long nanos) {
+    if (voter != null) {
+      voter.onRan(nanos);
+    }
+  }
+
+  /** See {@link Voter#isIdle}. */
+  boolean isIdle() {
+    return voter != null && voter.isIdle(world.nanoTime());
+  }
+
   /** Answers only nodes with this list from now on, and saves it. */
   void use(StampedList next) {
     list = next;
@@ -196,6 +208,7 @@ final class DurableVoter {
               .setHighest(current.state().epoch())
               .setPrevious(current.previous())
               .setGrantMillis((int) Duration.ofNanos(grant).toMillis())
+              .setIdle(isIdle())
               .setWarning(problem);
       if (asks && granted) {
         long age = Duration.ofNanos(current.earlierLeaseAge(world.nanoTime())).toMillis();

@@ -1,6 +1,7 @@
 package io.ringdaemon.vote;
 
 import io.ringdaemon.node.NodeLife;
+import java.time.Duration;
 
 /**
  * Grants one epoch at a time, to one process. It grants a higher epoch only when the last grant has
@@ -15,12 +16,16 @@ import io.ringdaemon.node.NodeLife;
  * a grant.
  */
 final class Voter {
+  /** A leader that is only slow renews within this time after its grant has run out. */
+  private static final long IDLE_AFTER_GRANT = Duration.ofSeconds(3).toNanos();
+
   private final long grant;
   private final long startedUntil; // grants from before this process may count until then
   private VoteStore.Saved state;
   private long previous; // the epoch granted before; 0 if that was before this process started
   private boolean released;
   private long keptUntil;
+  private long ranSinceGrant;
   private long leaseStart; // no lease that rests on any of its grants counts from a later time
   private long earlierLeaseStart; // the same without the grants of the present epoch
 
@@ -79,6 +84,16 @@ final class Voter {
     return released || now - keptUntil >= 0;
   }
 
+  /** The process has run for so long, without its stalls. */
+  void onRan(long nanos) {
+    ranSinceGrant += nanos;
+  }
+
+  /** Whether no leader has renewed its vote for long, although this voter was there to hear it. */
+  boolean isIdle(long now) {
+    return ranSinceGrant >= grant + IDLE_AFTER_GRANT && isFree(now);
+  }
+
   /**
    * Returns whether the epoch is granted or renewed. Unless the candidate {@code cutsLeases}, it
    * confirms whole leases for as long as the vote counts.
@@ -93,6 +108,7 @@ final class Voter {
       return false;
     }
     keptUntil = now + Math.max(grant, startWait(now));
+    ranSinceGrant = 0;
     leaseStart = Math.max(leaseStart, cutsLeases ? now + VoteTiming.VOTER_SLACK : keptUntil);
     return true;
   }
