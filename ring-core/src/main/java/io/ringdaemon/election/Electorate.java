@@ -2,6 +2,7 @@ package io.ringdaemon.election;
 
 import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.model.InstanceState;
+import io.ringdaemon.node.BlockedCalls;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.InstanceChange;
@@ -30,6 +31,7 @@ final class Electorate {
   private int overBudget;
   private int visible;
   private int reachable;
+  private int blocked;
 
   Electorate(Policy configured, Ring ring) {
     this.configured = configured;
@@ -59,6 +61,7 @@ final class Electorate {
     if (instance.desc().ofRingDaemon()) {
       visible += instance.health().well() ? by : 0;
       reachable += isReachable(instance) ? by : 0;
+      blocked += instance.health().detail().equals(BlockedCalls.DETAIL) ? by : 0;
     }
     if (isCandidate(instance)) {
       if (by > 0) {
@@ -170,6 +173,11 @@ final class Electorate {
     return reachable;
   }
 
+  /** How many instances are down only because their nodes can't call anybody. */
+  int blocked() {
+    return blocked;
+  }
+
   /**
    * How many instances of other ring-daemons are reachable, even if their own health checks fail.
    * Suspected instances don't count: a node that is cut off suspects the others seconds before it
@@ -181,6 +189,6 @@ final class Electorate {
         ring.instance(selfId)
             .filter(own -> own.desc().ofRingDaemon() && isReachable(own))
             .isPresent();
-    return self ? reachable - 1 : reachable;
+    return reachable + blocked - (self ? 1 : 0);
   }
 }

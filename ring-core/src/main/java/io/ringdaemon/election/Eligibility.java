@@ -136,7 +136,9 @@ final class Eligibility {
       return obstacle(Obstacle.Kind.HEARTBEAT_REFUSED, "the store did not take its last heartbeat");
     }
     boolean failing = view.ring().instance(selfId).filter(Electorate::mayTakeCare).isPresent();
-    int visible = failing ? electorate(view).reachable() : electorate(view).visible();
+    // A blocked instance is on this side too, and doesn't lead.
+    int visible =
+        electorate(view).blocked() + (failing ? electorate.reachable() : electorate.visible());
     return minVisible > 0 && visible < minVisible
         ? obstacle(
             Obstacle.Kind.TOO_FEW_VISIBLE,

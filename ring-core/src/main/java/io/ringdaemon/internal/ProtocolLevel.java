@@ -50,7 +50,9 @@ public enum ProtocolLevel {
    * In etcd and Consul, a leader keeps the jobs as entries once their value is sealed. Pools have
    * settings and can be paused, and a candidate can be promoted.
    */
-  JOB_ENTRIES_AND_POOL_SETTINGS(16);
+  JOB_ENTRIES_AND_POOL_SETTINGS(16),
+  /** A host that can't call its peers is down. */
+  BLOCKED_CALLS(17);
 
   private final long number;
 

@@ -80,6 +80,11 @@ public interface Liveness {
     return Optional.empty();
   }
 
+  /** The nodes that answer, but can't call anybody. This is no stable API. */
+  default BlockedCalls blockedCalls() {
+    return BlockedCalls.NONE;
+  }
+
   /**
    * When something last arrived from another program, at or before {@code nanos}, which is now.
    * While nothing arrives, its instances may be alive.

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 sealed interface RingMode {
   /**
+   * The mode that the configuration and the last vote ask for.
+   *
    * @param found the ring was discovered, and not configured
    * @param lastVote see {@link Voters#saved}
    */

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh;
 
+import io.ringdaemon.node.BlockedCalls;
 import io.ringdaemon.node.NodeLife;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +38,9 @@ public interface Mesh {
 
     /** A message arrived. The listener may keep and modify {@code message}. */
     void received(NodeLife from, byte[] message);
+
+    /** See {@link Mesh#blockedCalls}. */
+    default void blockedCallsChanged() {}
 
     /**
      * A message of another program arrived, if the mesh has such members. Messages sent to them
@@ -140,6 +144,16 @@ public interface Mesh {
   /** Why most peers can't reach this node, although it reaches them; empty if they can. */
   default Optional<String> unreachable() {
     return Optional.empty();
+  }
+
+  /** The same without the word of peers that are {@linkplain #blockedCalls blocked}. */
+  default Optional<String> unreachableByItsOwnFault() {
+    return unreachable();
+  }
+
+  /** The nodes that answer, but can't call anybody. Any thread. */
+  default BlockedCalls blockedCalls() {
+    return BlockedCalls.NONE;
   }
 
   /** Informs all peers that this node leaves (at most 500 ms), then stops. Idempotent. */

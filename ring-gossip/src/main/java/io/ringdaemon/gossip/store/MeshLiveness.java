@@ -5,6 +5,7 @@ import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.replica.GoneProcesses;
 import io.ringdaemon.gossip.replica.Message.Gone;
+import io.ringdaemon.node.BlockedCalls;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.World;
@@ -160,7 +161,12 @@ final class MeshLiveness implements Liveness {
 
   @Override
   public Optional<String> unreachable() {
-    return mesh.unreachable();
+    return mesh.unreachableByItsOwnFault();
+  }
+
+  @Override
+  public BlockedCalls blockedCalls() {
+    return mesh.blockedCalls();
   }
 
   @Override

@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Paths break on a {@link RealMesh}, and then each host restarts. After each step all nodes must
- * come to rest with one ring and one leader, and the ends of each broken path must warn.
+ * Paths break on a {@link RealMesh}. Then each host restarts, one can't call out for a while, and
+ * one can't be called. After each step all nodes must come to rest with one ring and one leader,
+ * and the ends of each broken path must warn.
  *
  * @param early whether the paths are broken before the cluster forms
  * @param oneWay whether packets still pass in one direction
@@ -61,9 +62,35 @@ record BrokenPathStory(BrokenPaths paths, boolean early, boolean oneWay, boolean
       assertAtRest(sim, mesh);
     }
 
+    blockCalls(sim, mesh, /* outgoing= */ true);
+    blockCalls(sim, mesh, /* outgoing= */ false);
     sim.endsWell();
     assertThat(hosts).allSatisfy(host -> assertThat(warnings(mesh, host)).isEmpty());
     assertThat(mesh.failures()).as("exceptions in the meshes; see the log").isZero();
+  }
+
+  /** If the other hosts are enough, and don't need that host to reach each other, they go on. */
+  private void blockCalls(Simulation sim, RealMesh mesh, boolean outgoing) {
+    String leader = sim.agreedLeader().orElseThrow();
+    String host =
+        sim.chance().nextBoolean() ? leader : Scenarios.shuffled(sim, paths.hosts()).get(0);
+    List<String> others = paths.hosts().stream().filter(it -> !it.equals(host)).toList();
+    sim.tell("blocks the calls %s %s".formatted(outgoing ? "of" : "to", host));
+    mesh.blockCalls(outgoing ? List.of(host) : others, outgoing ? others : List.of(host));
+
+    sim.runFor(SETTLING);
+    if (new BrokenPaths(others, paths.broken()).allReachEachOther(1)) {
+      assertThat(BlockedCallsStories.haveLeader(sim, others))
+          .as("%s have a leader", others)
+          .isTrue();
+    } else if (!voters) {
+      assertThat(sim.leading()).isNotEmpty();
+    }
+
+    sim.tell("allows all calls again");
+    mesh.blockCalls(List.of(), List.of());
+    sim.runUntil(Duration.ofMinutes(2), "all agree", sim::converged);
+    assertAtRest(sim, mesh);
   }
 
   private void assertAtRest(Simulation sim, RealMesh mesh) {
@@ -116,7 +143,7 @@ record BrokenPathStory(BrokenPaths paths, boolean early, boolean oneWay, boolean
   }
 
   /** Only the leader executes a change. One that doesn't reach it gets no answer in time. */
-  private static void assertReachesTheLeader(Simulation sim, SimNode node) {
+  static void assertReachesTheLeader(Simulation sim, SimNode node) {
     List<Result.Outcome> outcomes = new ArrayList<>();
     Change change = new Change.SetReadOnly(node.name(), false);
     node.loop()

@@ -4,7 +4,9 @@ import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
 import io.ringdaemon.gossip.mesh.scalecube.VirtualHosts;
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
 import java.util.BitSet;
@@ -40,6 +42,7 @@ final class RealMesh implements Network {
   private final Metrics metrics = Metrics.noop(); // the sum of all nodes
   private Conditions conditions = Conditions.CALM;
   private Set<String> cutOff = Set.of();
+  private boolean blocksCalls;
   private long changedAt;
   private long cutSince;
   private Duration longestCut = Duration.ZERO;
@@ -77,6 +80,18 @@ final class RealMesh implements Network {
 
   private String address(String name) {
     return ip(name) + ":" + PORT;
+  }
+
+  /** Starts a node that knows nothing of blocked calls, and announces the level of 0.10.0. */
+  void startWithoutBlockedCalls(String name) {
+    hosts.withoutBlockedCalls.add(name);
+    SimNode node = sim.start(name);
+    sim.runUntil(Duration.ofSeconds(20), "it runs", () -> node.member() != null);
+    long level = ProtocolLevel.JOB_ENTRIES_AND_POOL_SETTINGS.number();
+    node.loop()
+        .execute(
+            () ->
+                node.member().lifecycler().orElseThrow().publish(InstanceDesc.RING_DAEMON, level));
   }
 
   /** The mesh of this node's last life. */
@@ -133,8 +148,18 @@ final class RealMesh implements Network {
     changed();
   }
 
+  /** No call from any of the {@code callers} reaches any of the {@code called}. */
+  void blockCalls(Collection<String> callers, Collection<String> called) {
+    Set<String> from = callers.stream().map(this::address).collect(Collectors.toSet());
+    Set<String> to = called.stream().map(this::address).collect(Collectors.toSet());
+    hosts.blockCalls((caller, address) -> from.contains(caller) && to.contains(address));
+    blocksCalls = !from.isEmpty();
+    changed();
+  }
+
   @Override
   public void heal() {
+    blockCalls(List.of(), List.of());
     cutOff(List.of());
   }
 
@@ -171,9 +196,10 @@ final class RealMesh implements Network {
     changedAt = sim.time().nanoTime();
   }
 
+  /** Blocked calls divide the hosts in ways that {@link #reach} doesn't show. */
   @Override
   public Duration calmFor() {
-    return Duration.ofNanos(sim.time().nanoTime() - changedAt);
+    return Duration.ofNanos(blocksCalls ? 0 : sim.time().nanoTime() - changedAt);
   }
 
   @Override

@@ -64,6 +64,7 @@ public final class Scenarios {
             LargeTableStories.ALL,
             RestartStories.ALL,
             RealMeshStories.ALL,
+            BlockedCallsStories.ALL,
             LeaseStories.ALL,
             PoolStories.ALL,
             ItemStories.ALL,

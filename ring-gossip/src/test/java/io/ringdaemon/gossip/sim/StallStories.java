@@ -18,9 +18,15 @@ final class StallStories {
           new Scenario("stalling-leader-gives-way", 3, StallStories::givesWay),
           new Scenario("stalling-hosts-together", 3, StallStories::together),
           new Scenario("stalling-hosts-as-last-resort", 3, StallStories::lastResort),
-          new Scenario("stalling-leader-of-a-plain-ring", 2, StallStories::plainRing));
+          new Scenario("stalling-leader-of-a-plain-ring", 2, StallStories::plainRing),
+          new Scenario("stalling-leader-with-patience", 3, StallStories::patience),
+          new Scenario("stalling-in-bursts", 3, StallStories::bursts),
+          new Scenario("stalling-in-bursts-without-a-lock", 3, StallStories::burstsWithoutALock));
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  /** For so long, the lowest token doesn't take back a lead that it has lost to its stalls. */
+  static final Duration HOLD_BACK = Duration.ofMinutes(10);
 
   private final Simulation sim;
   private final Set<String> stalling = new HashSet<>();
@@ -91,6 +97,7 @@ final class StallStories {
 
     story.stalling.clear();
     sim.runUntil(Duration.ofSeconds(40), "no warning", () -> story.alerts(steady).isEmpty());
+    sim.runFor(sim.store == null ? Duration.ZERO : HOLD_BACK);
     sim.endsWell();
   }
 
@@ -138,6 +145,69 @@ final class StallStories {
     assertThat(sim.leading()).hasSize(1).doesNotContain(story.leader.name());
 
     story.stalling.clear();
+    sim.runFor(HOLD_BACK);
     sim.endsWell();
+  }
+
+  /**
+   * A few long stalls keep the leader, with a warning. With less patience, many shorter ones don't.
+   */
+  private static void patience(Simulation sim, int count) {
+    sim.patience = sim.chance().nextInt(3, 5);
+    PoolStories.created(sim, count, true, 3);
+    var story = new StallStories(sim, count);
+    long first = story.epoch();
+
+    for (int i = 0; i < 4; i++) {
+      story.leader.freeze(Duration.ofSeconds(2));
+      sim.runFor(Duration.ofSeconds(7));
+    }
+    assertThat(story.epoch()).isEqualTo(first);
+    assertThat(story.alerts(story.followers.get(0))).hasSize(1);
+
+    if (sim.patience == 3) {
+      sim.runFor(MINUTE);
+      story.keepStalling(story.leader.name(), 0, 1_200, 2_000);
+      sim.runUntil(Duration.ofSeconds(40), "another leads", () -> story.epoch() > first);
+    }
+  }
+
+  /** Returns how often the lead has moved in five minutes with a burst of load in each. */
+  private int loadInBursts(int stall, int period, Duration burst) {
+    Set<Long> epochs = new HashSet<>(Set.of(epoch()));
+    Runnable end = sim.afterEachEvent(node -> epochs.add(node.leadership().epoch()));
+    for (int minute = 0; minute < 5; minute++) {
+      keepStalling(leader.name(), 0, stall, period);
+      sim.runFor(burst);
+      stalling.clear();
+      sim.runFor(MINUTE.minus(burst));
+    }
+    end.run();
+    return epochs.size() - 1;
+  }
+
+  /** The lowest token gets the lead back ten minutes after its last burst, and not before. */
+  private static void bursts(Simulation sim, int count) {
+    sim.store = new SimStore(sim.time());
+    PoolStories.created(sim, count, true, 3);
+    var story = new StallStories(sim, count);
+
+    assertThat(story.loadInBursts(700, 1_000, Duration.ofSeconds(15))).isEqualTo(1);
+
+    sim.runFor(MINUTE.multipliedBy(9));
+    assertThat(story.leader.leads()).isFalse();
+    assertThat(story.alerts(story.followers.get(0))).isEmpty();
+    sim.runUntil(MINUTE.multipliedBy(2), "it leads again", story.leader::leads);
+  }
+
+  /** Each burst is one stall, which costs the lead but nothing of the budget. */
+  private static void burstsWithoutALock(Simulation sim, int count) {
+    sim.startAll(count);
+    var story = new StallStories(sim, count);
+
+    assertThat(story.loadInBursts(2_000, 10_000, Duration.ofSeconds(5))).isEqualTo(3);
+
+    story.followers.forEach(it -> sim.node(it).leave());
+    sim.runUntil(Duration.ofSeconds(5), "it leads, as nobody else can", story.leader::leads);
   }
 }

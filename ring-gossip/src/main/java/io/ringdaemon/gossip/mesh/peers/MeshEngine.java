@@ -4,6 +4,7 @@ import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
 import io.ringdaemon.gossip.mesh.wire.TaskRunner;
 import io.ringdaemon.gossip.mesh.wire.Wire;
+import io.ringdaemon.node.BlockedCalls;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -85,7 +86,12 @@ public interface MeshEngine {
   }
 
   /** See {@link PeerMesh#unreachable}. Any thread. */
-  default Optional<String> unreachable() {
+  default Optional<String> unreachable(boolean countsBlockedPeers) {
     return Optional.empty();
+  }
+
+  /** See {@link Mesh#blockedCalls}. */
+  default BlockedCalls blockedCalls() {
+    return BlockedCalls.NONE;
   }
 }

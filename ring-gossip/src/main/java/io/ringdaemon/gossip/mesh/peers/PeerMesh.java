@@ -19,6 +19,7 @@ import io.ringdaemon.gossip.mesh.wire.NetworkServices;
 import io.ringdaemon.gossip.mesh.wire.TaskRunner;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.node.BlockedCalls;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.Hello;
 import io.ringdaemon.time.PeriodicTask;
@@ -253,7 +254,17 @@ public final class PeerMesh implements Mesh {
 
   @Override
   public Optional<String> unreachable() {
-    return engine.unreachable();
+    return engine.unreachable(/* countsBlockedPeers= */ true);
+  }
+
+  @Override
+  public Optional<String> unreachableByItsOwnFault() {
+    return engine.unreachable(/* countsBlockedPeers= */ false);
+  }
+
+  @Override
+  public BlockedCalls blockedCalls() {
+    return engine.blockedCalls();
   }
 
   /** The shared keys in use; empty with TLS or without protection. Any thread. */
@@ -727,6 +738,14 @@ public final class PeerMesh implements Mesh {
       peers.onHello(peer);
       failures.remove(address);
       problems.answered(address);
+    }
+
+    /** See {@link Mesh#blockedCalls}. */
+    public void onBlockedCallsChanged() {
+      Listener meshListener = listener;
+      if (meshListener != null) {
+        tasks.run(meshListener::blockedCallsChanged);
+      }
     }
 
     /** No connection to an address could be made. */

@@ -45,7 +45,7 @@ record DetourReport(
     return lines;
   }
 
-  private static String names(Set<String> members) {
+  static String names(Set<String> members) {
     String first = members.stream().limit(MAX_NAMES).collect(Collectors.joining(", "));
     int more = members.size() - MAX_NAMES;
     return more > 0 ? first + " and " + more + " more" : first;

@@ -1,7 +1,7 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.gossip.mesh.Mesh;
-import io.ringdaemon.gossip.mesh.peers.LogLimiter;
 import io.ringdaemon.gossip.mesh.peers.PeerTable;
 import io.ringdaemon.gossip.mesh.peers.Problems;
 import io.ringdaemon.gossip.mesh.scalecube.link.Handshake;
@@ -22,7 +22,7 @@ import java.util.Optional;
  * Calls a peer back that is new or was lost, at the address it advertises. If that fails, both
  * sides report it. Behind NAT, in a container, with a closed port or a wrong advertise_addr a node
  * can call others but can't be called, and is taken for dead. Confined to the loop. <b>Bounds:</b>
- * 256 open calls; each address once a minute.
+ * 256 open calls; each address every 10 s, and a minute after a failure.
  */
 public final class DialBack {
   private static final int MAX_OPEN = 256;
@@ -31,6 +31,9 @@ public final class DialBack {
   /** Peers repeat their reports every minute. */
   private static final long REPORT_VALIDITY = Duration.ofSeconds(150).toNanos();
 
+  private static final long AFTER_CALL = Duration.ofSeconds(10).toNanos();
+  private static final long AFTER_FAILURE = Duration.ofMinutes(1).toNanos();
+
   private record Open(Link caller, Hello peer) {}
 
   private final World world;
@@ -38,12 +41,20 @@ public final class DialBack {
   private final Probes probes;
   private final PeerTable peers;
   private final Problems problems;
+  private final BlockedNodes blocked;
   private final Map<String, Open> open = new LinkedHashMap<>(); // by address advertised
   private final Map<String, String> reasons = new LinkedHashMap<>(); // by address, while open
   private final Map<String, Long> reports = new HashMap<>(); // when, by address of the peer
-  private final LogLimiter logLimiter = new LogLimiter();
+  private final Map<String, Long> nextCalls = BoundedMap.lru(Mesh.MAX_MEMBERS); // by address
 
-  public DialBack(World world, Links links, Probes probes, PeerTable peers, Problems problems) {
+  public DialBack(
+      World world,
+      Links links,
+      Probes probes,
+      PeerTable peers,
+      Problems problems,
+      BlockedNodes blocked) {
+    this.blocked = blocked;
     this.world = world;
     this.links = links;
     this.probes = probes;
@@ -65,17 +76,23 @@ public final class DialBack {
     called(link, peer);
   }
 
-  /** A peer uses a connection that it made. */
+  /** A peer uses a connection that it made. A failure waits until it is known whose fault it is. */
   public void called(Link link, Hello peer) {
     String address = peer.getAddress();
+    if (blocked.isSelfBlocked()) {
+      problems.solved(Problems.DIAL_BACK + address); // that wasn't the peer's fault
+    }
+    long now = world.nanoTime();
     boolean known =
         peers.reachableAt(address).filter(it -> it.id().equals(peer.getMemberId())).isPresent();
     if (known
         || link.outbound()
+        || blocked.isSelfInDoubt()
         || open.size() >= MAX_OPEN
-        || !logLimiter.allows(address, world.nanoTime())) {
+        || now - nextCalls.getOrDefault(address, now) < 0) {
       return;
     }
+    nextCalls.put(address, now + AFTER_CALL);
     open.put(address, new Open(link, peer));
     probes.connect(
         address,
@@ -92,6 +109,13 @@ public final class DialBack {
         });
   }
 
+  /** A peer may have reported a failed call before it knew that it is blocked. */
+  void onReply(Hello peer) {
+    if (blocked.isBlocked(peer.getMemberId())) {
+      problems.solved(UNREACHABLE_FOR + peer.getAddress());
+    }
+  }
+
   /** Reports why a call failed. Must be called before the loss is handled. */
   public void failed(String address, String why) {
     if (open.containsKey(address)) {
@@ -104,6 +128,9 @@ public final class DialBack {
     String why = failure.getWhy();
     if (reports.size() < Mesh.MAX_MEMBERS) {
       reports.put(peer.getAddress(), world.nanoTime());
+    }
+    if (blocked.isBlocked(peer.getMemberId())) {
+      return; // it reaches nobody, so this node's address isn't the cause
     }
     problems.report(
         UNREACHABLE_FOR + peer.getAddress(),
@@ -119,31 +146,39 @@ public final class DialBack {
   /**
    * Why most peers can't reach this node, which advertises {@code ownAddress}; empty if they can.
    */
-  public Optional<String> unreachable(String ownAddress) {
+  public Optional<String> unreachable(String ownAddress, boolean countsBlockedPeers) {
     long now = world.nanoTime();
     reports.values().removeIf(at -> now - at > REPORT_VALIDITY);
     reports.keySet().retainAll(peers.reachableAddresses()); // one that has gone tells nothing
-    return 2 * reports.size() > peers.reachable()
+    long count =
+        reports.keySet().stream()
+            .flatMap(address -> peers.reachableAt(address).stream())
+            .filter(member -> countsBlockedPeers || !blocked.isBlocked(member.id()))
+            .count();
+    return 2 * count > peers.reachable()
         ? Optional.of("other nodes can't connect to " + ownAddress)
         : Optional.empty();
   }
 
   private void report(Open call, String why) {
+    nextCalls.put(call.peer.getAddress(), world.nanoTime() + AFTER_FAILURE);
     if (!call.peer.getRelay().isEmpty()) {
       return; // the path is broken, not the address wrong; Detours reports that
     }
     String address = call.peer.getAddress();
-    problems.report(
-        Problems.DIAL_BACK + address,
-        "peer "
-            + Handshake.id(call.peer).name()
-            + " called from "
-            + call.caller.address()
-            + " but can't be reached at the address it advertises, "
-            + address
-            + " ("
-            + why
-            + "): open its port, or set memberlist.advertise_addr there");
+    if (!blocked.isSelfBlocked()) {
+      problems.report(
+          Problems.DIAL_BACK + address,
+          "peer "
+              + Handshake.id(call.peer).name()
+              + " called from "
+              + call.caller.address()
+              + " but can't be reached at the address it advertises, "
+              + address
+              + " ("
+              + why
+              + "): open its port, or set memberlist.advertise_addr there");
+    }
     if (call.caller.isOpen()) {
       DialedBack failure = DialedBack.newBuilder().setAddress(address).setWhy(why).build();
       links.reply(call.caller, Frame.newBuilder().setDialedBack(failure).build());

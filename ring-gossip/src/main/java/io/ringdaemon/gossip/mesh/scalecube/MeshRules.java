@@ -12,6 +12,7 @@ package io.ringdaemon.gossip.mesh.scalecube;
  * @param backsOffUnderLoad whether docs/dev/reference/gossip.md, "Overload", applies
  * @param takesDetours whether docs/dev/reference/gossip.md, "Broken paths", applies
  * @param batchesJoins whether a node sends and recognizes {@link JoinBatches}
+ * @param knowsBlockedCalls whether a node looks for {@link BlockedNodes}
  */
 record MeshRules(
     boolean checksSuspicions,
@@ -19,6 +20,7 @@ record MeshRules(
     boolean fewConnections,
     boolean backsOffUnderLoad,
     boolean takesDetours,
-    boolean batchesJoins) {
-  static final MeshRules CURRENT = new MeshRules(true, true, true, true, true, true);
+    boolean batchesJoins,
+    boolean knowsBlockedCalls) {
+  static final MeshRules CURRENT = new MeshRules(true, true, true, true, true, true, true);
 }

@@ -23,6 +23,7 @@ import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
 import io.ringdaemon.gossip.mesh.wire.TaskRunner;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.node.BlockedCalls;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.Frame;
 import io.ringdaemon.proto.Goodbye;
@@ -42,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,6 +80,7 @@ public final class ScalecubeEngine implements MeshEngine {
   private final ProbeTimeout probeTimeout;
   private final DialBack dialBack;
   private final Detours detours;
+  private final BlockedNodes blocked;
   private final RandomGenerator secrets;
   private final RecordWatch records;
   private final SuspicionTracker suspicions;
@@ -156,7 +159,8 @@ public final class ScalecubeEngine implements MeshEngine {
     probes =
         new Probes(
             world, links, context.roundTrips(), probeTimeout::onAnswer, mesh::onConnectionsBroken);
-    dialBack = new DialBack(world, links, probes, peers, context.problems());
+    blocked = new BlockedNodes(world, config, peers, new BlockedActions());
+    dialBack = new DialBack(world, links, probes, peers, context.problems(), blocked);
     this.secrets = secrets;
     detours = new Detours(world, links, peers, this::askHelpers);
     records = new RecordWatch(peers, memberId);
@@ -207,6 +211,7 @@ public final class ScalecubeEngine implements MeshEngine {
   public void check() {
     supervisor.check();
     detours.check();
+    blocked.check();
     links.sweep();
     if (fanout.large()) {
       links.closeIdle(IDLE_IN_LARGE_CLUSTERS);
@@ -238,8 +243,13 @@ public final class ScalecubeEngine implements MeshEngine {
   }
 
   @Override
-  public Optional<String> unreachable() {
-    return dialBack.unreachable(mesh.self().address()).or(this::reachesFew);
+  public Optional<String> unreachable(boolean countsBlockedPeers) {
+    return dialBack.unreachable(mesh.self().address(), countsBlockedPeers).or(this::reachesFew);
+  }
+
+  @Override
+  public BlockedCalls blockedCalls() {
+    return blocked.current();
   }
 
   /** Members that only answer helpers are alive, but such a node would be a useless leader. */
@@ -251,7 +261,8 @@ public final class ScalecubeEngine implements MeshEngine {
 
   @Override
   public List<String> problems() {
-    return detours.report().problems();
+    return Stream.concat(blocked.problems().stream(), detours.report().problems().stream())
+        .toList();
   }
 
   @Override
@@ -365,6 +376,32 @@ public final class ScalecubeEngine implements MeshEngine {
     peers.member(id).ifPresent(supervisor.transport()::declareDead);
   }
 
+  private final class BlockedActions implements BlockedNodes.Actions {
+    @Override
+    public void probe(Member member) {
+      probes.probe(
+          member.address(),
+          timing.pingInterval(),
+          answer -> {
+            if (answer.isEmpty()) {
+              askHelpers(member.address());
+            }
+          });
+    }
+
+    @Override
+    public void tellPeers(Member member) {
+      for (String peer : fanout.relays(address -> !address.equals(member.address()))) {
+        probes.probeThrough(peer, member.address(), timing.pingInterval(), any -> {});
+      }
+    }
+
+    @Override
+    public void onChange() {
+      mesh.onBlockedCallsChanged();
+    }
+  }
+
   /** Handles what happens on connections to peers. */
   private final class Connections implements Links.Events {
     @Override
@@ -389,6 +426,7 @@ public final class ScalecubeEngine implements MeshEngine {
       } else if (rules.takesDetours() && peers.reachableAt(peer.getRelay()).isPresent()) {
         onCalledThroughRelay(link, peer);
       }
+      blocked.onArrival(link, peer);
       dialBack.opened(link, peer);
       mesh.onHello(peer, link.outbound() ? link.address() : peer.getAddress());
       suspicions.contact(peer.getMemberId());
@@ -407,6 +445,7 @@ public final class ScalecubeEngine implements MeshEngine {
     public void frame(Link link, Hello peer, Frame frame) {
       peers.onMessage(peer.getMemberId());
       suspicions.contact(peer.getMemberId());
+      blocked.onArrival(link, peer);
       switch (frame.getKindCase()) {
         case SWIM -> {
           try {
@@ -427,6 +466,10 @@ public final class ScalecubeEngine implements MeshEngine {
         case GOODBYE -> onGoodbye(peer, frame.getGoodbye());
         case PROBE -> onProbe(link, peer, frame.getProbe());
         case PROBE_REPLY -> {
+          if (rules.knowsBlockedCalls()) {
+            blocked.onReply(peer, frame.getProbeReply());
+            dialBack.onReply(peer);
+          }
           if (!bulk.onReply(link, frame.getProbeReply())) {
             probes.onReply(peer, frame.getProbeReply()).ifPresent(it -> onAnswer(peer, it));
           }
@@ -448,6 +491,9 @@ public final class ScalecubeEngine implements MeshEngine {
       ProbeReply.Builder reply = ProbeReply.newBuilder().setId(probe.getId());
       if (probe.getAddress().isEmpty()) {
         send(link, reply.setRefused(!mesh.running()));
+        if (rules.knowsBlockedCalls() && mesh.running() && blocked.onPing(peer)) {
+          probes.probe(peer.getAddress(), timing.pingInterval(), any -> {});
+        }
         supervisor.onPing(peer.getMemberId());
         dialBack.called(link, peer);
       } else if (peers.reachableAt(probe.getAddress()).isEmpty()) {
@@ -524,6 +570,10 @@ public final class ScalecubeEngine implements MeshEngine {
     }
 
     private void send(Link link, ProbeReply.Builder reply) {
+      reply.setBlocked(blocked.isSelfBlocked());
+      if (rules.knowsBlockedCalls() && !reply.getMemberId().isEmpty()) {
+        reply.setMemberBlocked(blocked.isBlocked(reply.getMemberId()));
+      }
       if (link.isOpen()) {
         links.reply(link, Frame.newBuilder().setProbeReply(reply).build());
       }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.PeerState;
+import io.ringdaemon.gossip.mesh.scalecube.BlockedNodes;
 import io.ringdaemon.gossip.mesh.scalecube.DialBack;
 import io.ringdaemon.gossip.mesh.scalecube.Probes;
 import io.ringdaemon.gossip.mesh.scalecube.SuspicionTracker;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.Test;
 class CallsThatEndTest {
   private static final NodeLife ME = new NodeLife("me", 1);
 
+  private static final MeshConfig CONFIG = TestMeshConfig.of("me", 1, "10.0.0.1", 1).build();
+
   private final VirtualTime time = new VirtualTime(1);
   private final VirtualTime.Node node = time.node();
   private final TestWire wire = new TestWire();
@@ -47,9 +50,10 @@ class CallsThatEndTest {
           new RoundTrips(node.world(), Duration.ofMillis(500)),
           (address, began) -> {},
           () -> {});
-  private final Problems problems =
-      new Problems(node.world(), TestMeshConfig.of("me", 1, "10.0.0.1", 1).build());
-  private final DialBack dialBack = new DialBack(node.world(), links, probes, peers, problems);
+  private final Problems problems = new Problems(node.world(), CONFIG);
+  private final BlockedNodes blocked = new BlockedNodes(node.world(), CONFIG, peers, null);
+  private final DialBack dialBack =
+      new DialBack(node.world(), links, probes, peers, problems, blocked);
 
   private final class Events implements IgnoredEvents {
     @Override
@@ -143,16 +147,16 @@ class CallsThatEndTest {
     Hello peer = TestWire.hello("n-1", address(1)).getHello();
     peers.onContact(new Member("n-1", new NodeLife("n-1", 1), address(1)));
     dialBack.onDialedBack(peer, DialedBack.getDefaultInstance());
-    assertThat(dialBack.unreachable("10.0.0.1:1")).isPresent();
+    assertThat(dialBack.unreachable("10.0.0.1:1", /* countsBlockedPeers= */ true)).isPresent();
     call(1);
-    assertThat(dialBack.unreachable("10.0.0.1:1")).isEmpty();
+    assertThat(dialBack.unreachable("10.0.0.1:1", /* countsBlockedPeers= */ true)).isEmpty();
     for (int i = 0; i < 3; i++) {
       dialBack.onDialedBack(peer, DialedBack.getDefaultInstance());
       time.runFor(Duration.ofMinutes(2));
-      assertThat(dialBack.unreachable("10.0.0.1:1")).isPresent();
+      assertThat(dialBack.unreachable("10.0.0.1:1", /* countsBlockedPeers= */ true)).isPresent();
     }
     time.runFor(Duration.ofMinutes(1));
-    assertThat(dialBack.unreachable("10.0.0.1:1")).isEmpty();
+    assertThat(dialBack.unreachable("10.0.0.1:1", /* countsBlockedPeers= */ true)).isEmpty();
   }
 
   private Map<String, JoinResult> join(JoinRequests joins, String seed, Duration wait) {

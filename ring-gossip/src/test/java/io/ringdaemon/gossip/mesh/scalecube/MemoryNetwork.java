@@ -52,7 +52,7 @@ final class MemoryNetwork {
   private final Map<String, Set<String>> callers = new LinkedHashMap<>(); // by address dialed
   private Weather weather = Weather.FAIR;
   private BiPredicate<String, String> cut = (from, to) -> false;
-  private String closed = "";
+  private BiPredicate<String, String> blocked = (caller, called) -> false;
   private final Set<String> poweredOff = new LinkedHashSet<>();
   private final CRC32 sent = new CRC32();
 
@@ -153,7 +153,15 @@ final class MemoryNetwork {
 
   /** From now on a firewall drops what is sent to this address; replies from elsewhere arrive. */
   void close(String address) {
-    closed = address;
+    blockCalls((caller, called) -> called.equals(address));
+  }
+
+  /**
+   * From now on a firewall drops all connections, old and new, that one address has made to
+   * another. Those in the other direction work.
+   */
+  void blockCalls(BiPredicate<String, String> calls) {
+    blocked = calls;
   }
 
   /** A firewall forgets the open connections and drops their packets. New ones work. */
@@ -164,7 +172,7 @@ final class MemoryNetwork {
   private boolean canConnect(String from, String to) {
     return !cut.test(from, to)
         && !cut.test(to, from)
-        && !closed.equals(to)
+        && !blocked.test(from, to)
         && !poweredOff.contains(to);
   }
 
@@ -228,8 +236,8 @@ final class MemoryNetwork {
 
     private void connect(
         MemoryWire there, @Nullable MemoryWire relay, Function<Pipe, PipeListener> connected) {
-      End near = new End(this, there.address, there.address, relay);
-      End far = new End(there, address, there.address, relay);
+      End near = new End(this, there.address, true, relay);
+      End far = new End(there, address, false, relay);
       near.other = far;
       far.other = near;
       ends.add(near);
@@ -373,7 +381,7 @@ final class MemoryNetwork {
   private final class End implements Wire.Pipe {
     private final MemoryWire owner;
     private final String remote;
-    private final String dialed;
+    private final boolean isCaller;
     private final @Nullable MemoryWire relay;
     private Wire.@Nullable PipeListener listener;
     private @Nullable End other;
@@ -382,11 +390,11 @@ final class MemoryNetwork {
     private long resumes; // when the next retransmission comes
     private long repaired; // when all packets that were lost by chance have been sent again
 
-    private End(MemoryWire owner, String remote, String dialed, @Nullable MemoryWire relay) {
+    private End(MemoryWire owner, String remote, boolean isCaller, @Nullable MemoryWire relay) {
       this.relay = relay;
       this.owner = owner;
       this.remote = remote;
-      this.dialed = dialed;
+      this.isCaller = isCaller;
     }
 
     @Override
@@ -427,7 +435,13 @@ final class MemoryNetwork {
           relay == null
               ? cut.test(owner.address, to.owner.address)
               : cut.test(owner.address, relay.address) || cut.test(relay.address, to.owner.address);
-      boolean lost = isCut || closed.equals(dialed);
+      String caller = isCaller ? owner.address : remote;
+      String called = isCaller ? remote : owner.address;
+      boolean isBlocked =
+          relay == null
+              ? blocked.test(caller, called)
+              : blocked.test(caller, relay.address) || blocked.test(relay.address, called);
+      boolean lost = isCut || isBlocked;
       if (lost && cutAt == 0) {
         cutAt = time.nanoTime();
       } else if (!lost && cutAt != 0) {

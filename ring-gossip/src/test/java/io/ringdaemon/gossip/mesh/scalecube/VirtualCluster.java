@@ -26,16 +26,17 @@ import java.util.stream.Collectors;
 /** Nodes of a {@link ScalecubeEngine} each, on one network in virtual time. */
 final class VirtualCluster implements AutoCloseable {
   /** How the releases up to 3c9a051e behave. */
-  static final MeshRules OLDER = new MeshRules(false, false, false, false, false, false);
+  static final MeshRules OLDER = new MeshRules(false, false, false, false, false, false, false);
 
   /** How 283f3a66 behaves. */
-  static final MeshRules PINGS_ALL = new MeshRules(true, true, false, false, false, false);
+  static final MeshRules PINGS_ALL = new MeshRules(true, true, false, false, false, false, false);
 
   /** How 9f43d5e8 behaves. */
-  static final MeshRules FIXED_TIMEOUTS = new MeshRules(true, true, true, false, false, false);
+  static final MeshRules FIXED_TIMEOUTS =
+      new MeshRules(true, true, true, false, false, false, false);
 
   /** How 8ff580ee behaves. */
-  static final MeshRules GOSSIPS_JOINS = new MeshRules(true, true, true, true, false, false);
+  static final MeshRules GOSSIPS_JOINS = new MeshRules(true, true, true, true, false, false, false);
 
   final VirtualTime time;
   final MemoryNetwork network;

@@ -12,6 +12,7 @@ import io.ringdaemon.time.World;
 import java.net.InetAddress;
 import java.net.InterfaceAddress;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +58,9 @@ public final class VirtualHosts {
   private final Map<String, MemoryNetwork.MemoryWire> wires = new HashMap<>();
   private final Map<String, PeersFile> files = new HashMap<>();
 
+  /** The names of the nodes that follow the rules of 0.10.0 when they start. */
+  public final Set<String> withoutBlockedCalls = new HashSet<>();
+
   public VirtualHosts(VirtualTime time, long seed) {
     VirtualSchedulers schedulers = new VirtualSchedulers();
     network = new MemoryNetwork(time, schedulers);
@@ -71,7 +75,11 @@ public final class VirtualHosts {
   public Mesh mesh(MeshConfig config, VirtualTime.Node loop, Metrics metrics, boolean older) {
     PeersFile file =
         files.computeIfAbsent(config.bindHost() + ":" + config.bindPort(), any -> new PeersFile());
-    return mesh(config, loop, metrics, file, older ? VirtualCluster.OLDER : MeshRules.CURRENT);
+    MeshRules recent =
+        withoutBlockedCalls.contains(config.nodeName())
+            ? new MeshRules(true, true, true, true, true, true, false)
+            : MeshRules.CURRENT;
+    return mesh(config, loop, metrics, file, older ? VirtualCluster.OLDER : recent);
   }
 
   /** For a whole daemon, which saves its peers itself. */
@@ -116,6 +124,11 @@ public final class VirtualHosts {
   /** See {@link MemoryNetwork#cut}. */
   public void cut(BiPredicate<String, String> cut) {
     network.cut(cut);
+  }
+
+  /** See {@link MemoryNetwork#blockCalls}. */
+  public void blockCalls(BiPredicate<String, String> calls) {
+    network.blockCalls(calls);
   }
 
   /** See {@link MemoryNetwork#checksum}. */
