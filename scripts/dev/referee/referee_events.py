@@ -59,12 +59,12 @@ def release(commit: str = "") -> str:
 
 
 @contextmanager
-def stalling(hosts: list[RefereeHost]) -> Iterator[None]:
+def stalling(hosts: list[RefereeHost], stall_seconds: float = 1.2, period: float = 2) -> Iterator[None]:
     stopped = threading.Event()
 
     def stall() -> None:
-        while not stopped.wait(0.8):
-            for sent, pause in ((signal.SIGSTOP, 1.2), (signal.SIGCONT, 0)):
+        while not stopped.wait(period - stall_seconds):
+            for sent, pause in ((signal.SIGSTOP, stall_seconds), (signal.SIGCONT, 0)):
                 for host in hosts:
                     host.processes["daemon"].send_signal(sent)
                 time.sleep(pause)
@@ -95,6 +95,7 @@ class Events:
             "stall-leader": lambda: self.stall(lambda: [cluster.leading_host()]),
             "stall-all": lambda: self.stall(lambda: cluster.hosts),
             "keep-stalling": self.keep_stalling,
+            "bursts": self.bursts,
             "hang-disk": self.hang_disk,
             "lose-answers": self.lose_answers,
             "long-link": self.long_link,
@@ -134,6 +135,8 @@ class Events:
         }
         if cluster.setup.hosts > 2:
             self.by_name["broken-paths"] = self.broken_paths
+        if not cluster.setup.store:
+            self.by_name["block-calls"] = self.block_calls
         if cluster.setup.has_voters:
             self.by_name |= {"replace-voter": self.replace_host, "wipe-two": self.wipe_two}
         if cluster.setup.has_voters and cluster.setup.has_weights:
@@ -193,6 +196,49 @@ class Events:
             warning = re.compile(rf"keep stalling: [^.]*\b{leader.name}\b")
             cluster.wait_out(lambda: "" if warning.search(str(self._cluster.warnings_of(steady[0]))) else f"no warning names {leader.name}")
             cluster.await_work(elsewhere={"lead": leader})
+
+    def bursts(self) -> None:
+        """One host is loaded for 12 s of each minute. It may lose the lead, but must not keep taking it back."""
+        cluster, host = self._cluster, self._cluster.leading_host()
+        say(f"  loads {host.name} three times, while it leads")
+        cluster.split()
+        epochs = set()
+        for _ in range(3):
+            for seconds, victims in ((12, [host]), (48, [])):
+                with stalling(victims, stall_seconds=0.6, period=1):
+                    for _ in range(seconds):
+                        epochs.add(self._others(host)[0].get("/rings/default/leader").get("epoch"))
+                        cluster.pause(1)
+        changes = len(epochs - {None}) - 1
+        say(f"  changes of the leader: {changes}")
+        if changes > (3 if cluster.setup.can_split else 1):
+            raise BrokenPromise(f"the lead has moved {changes} times")
+
+    def block_calls(self) -> None:
+        """A firewall drops the gossip connections that a host makes, and then those that it receives. The other direction works."""
+        cluster = self._cluster
+        cluster.split()
+        for is_outgoing in (True, False):
+            host = self._victim()
+            others = self._others(host)
+            say(f"  blocks the calls {'of' if is_outgoing else 'to'} {host.name}, while {cluster.leading_host().name} leads")
+            for other in others:
+                caller, called = (host, other) if is_outgoing else (other, host)
+                called.drop(f"ip saddr {caller.ip} tcp dport 7946")
+            # On two hosts, calls that don't reach one are calls that the other can't make.
+            self._await_takeover(*((host, others) if is_outgoing or len(others) > 1 else (others[0], [host])))
+            cluster.recover()
+
+    def _await_takeover(self, unfit: RefereeHost, others: list[RefereeHost]) -> None:
+        cluster, began = self._cluster, time.monotonic()
+        with cluster.with_one_leader():
+            cluster.wait_out(lambda: "" if any(it.leads() for it in others) else "no other daemon leads")
+            took = time.monotonic() - began
+            say(f"  another daemon leads after {took:.0f} s")
+            if took > 10 + 2 * (cluster.setup.patience - 1):
+                raise BrokenPromise(f"the other hosts had a leader only after {took:.0f} s")
+            cluster.await_work(elsewhere={"lead": unfit})
+            cluster.edit(others[0], draw_items(self._chance))
 
     def hang_disk(self) -> None:
         """The daemon runs and answers, but nothing that it writes is confirmed."""

@@ -30,6 +30,7 @@ class VoteTest {
 
   private final class Node implements Courier, VoteStore {
     private final NodeLife self;
+    private final VirtualTime.Node loop = time.node();
     private final Vote vote;
     private boolean holds;
 
@@ -39,7 +40,7 @@ class VoteTest {
       vote =
           new Vote(
               new Vote.Context(
-                  time.node().world(),
+                  loop.world(),
                   "ring",
                   self,
                   address -> Optional.of(new NodeLife(address, 1)),
@@ -108,6 +109,22 @@ class VoteTest {
     assertThat(a.holds).isFalse();
     mendDisks();
     assertThat(a.holds).isTrue();
+  }
+
+  @Test
+  void votersDoNotCountTheirOwnStallAsTimeWithoutALeader() {
+    mendDisks();
+    a.acquire();
+    time.runFor(ofSeconds(2));
+    a.vote.release();
+
+    a.loop.freeze(ofSeconds(20));
+    b.loop.freeze(ofSeconds(20));
+    time.runFor(ofSeconds(23));
+    assertThat(b.vote.isIdle()).isFalse();
+
+    time.runFor(ofSeconds(4));
+    assertThat(b.vote.isIdle()).isTrue();
   }
 
   @Test

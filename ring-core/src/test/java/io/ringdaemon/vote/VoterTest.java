@@ -62,4 +62,17 @@ class VoterTest {
     assertThat(voter.ask(9, HOLDER, true, 61 * SECOND)).isTrue();
     assertThat(voter.earlierLeaseAge(61 * SECOND)).isZero();
   }
+
+  @Test
+  void aVoterIsIdleWhenItHasRunForItsGrantAndThreeSecondsWithoutARenewal() {
+    Voter voter = start(7, 2, 2);
+    voter.onRan(5 * SECOND - 1);
+    assertThat(voter.isIdle(60 * SECOND)).as("it has stalled for the rest").isFalse();
+
+    voter.onRan(1);
+    assertThat(voter.isIdle(60 * SECOND)).isTrue();
+
+    assertThat(voter.ask(7, HOLDER, true, 60 * SECOND)).isTrue();
+    assertThat(voter.isIdle(120 * SECOND)).isFalse();
+  }
 }

@@ -28,6 +28,7 @@ final class Faults {
               "lossy-link",
               true,
               it -> it.during(() -> it.cluster.network.losePackets(0.02, it.cluster.chance))),
+          new Event("block-calls", true, Faults::blockCalls),
           new Event("lose-host", false, Faults::loseHost),
           new Event("blackout", true, Faults::blackout),
           new Event("wipe", false, Faults::wipe),
@@ -99,6 +100,22 @@ final class Faults {
     } else {
       cluster.cut(victim, other);
     }
+    cluster.runFor(length);
+  }
+
+  /** On two hosts, calls that don't reach one are calls that the other can't make. */
+  private void blockCalls() {
+    boolean isOutgoing = cluster.chance.nextBoolean() || cluster.hosts.size() == 2;
+    cluster.network.blockCalls(
+        (caller, called) -> victim.address().equals(isOutgoing ? caller : called));
+    cluster.runFor(ofSeconds(10));
+    assertThat(cluster.leaders())
+        .as("the leaders after 10 s")
+        .containsAnyElementsOf(cluster.others(victim));
+    referee.edit(other);
+    cluster.until(
+        "the work has moved",
+        () -> workOn(victim).isEmpty() && work.ledger.resting(Duration.ZERO).isEmpty());
     cluster.runFor(length);
   }
 

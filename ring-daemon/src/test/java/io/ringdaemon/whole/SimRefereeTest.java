@@ -73,7 +73,7 @@ class SimRefereeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"lose-host", "cut", "drain", "restart"})
+  @ValueSource(strings = {"lose-host", "cut", "block-calls", "drain", "restart"})
   @Tag("slow")
   void eachOfTheseFaultsIsSurvivedFiveTimes(String event) throws IOException {
     SimReferee.run(0, event);

@@ -163,6 +163,7 @@ public final class WholeCluster implements AutoCloseable {
 
   void repairNetwork() {
     network.cutOff(Set.of());
+    network.blockCalls((caller, called) -> false);
     network.losePackets(0, chance);
   }
 

@@ -76,6 +76,7 @@ public final class Scenarios {
             LostAnswerStories.ALL,
             LapseStories.ALL,
             StallStories.ALL,
+            DrainStories.ALL,
             JobMoveStories.ALL,
             RegistrationStories.ALL)
         .flatMap(List::stream)

@@ -153,7 +153,7 @@ final class StallStories {
    * A few long stalls keep the leader, with a warning. With less patience, many shorter ones don't.
    */
   private static void patience(Simulation sim, int count) {
-    sim.patience = sim.chance().nextInt(3, 5);
+    sim.patience = sim.seed() % 2 == 0 ? 3 : 4;
     PoolStories.created(sim, count, true, 3);
     var story = new StallStories(sim, count);
     long first = story.epoch();
