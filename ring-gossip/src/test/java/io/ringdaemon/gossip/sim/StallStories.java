@@ -2,6 +2,8 @@ package io.ringdaemon.gossip.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.model.InstanceDesc;
+import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.table.SimStore;
 import java.time.Duration;
 import java.util.HashSet;
@@ -21,7 +23,8 @@ final class StallStories {
           new Scenario("stalling-leader-of-a-plain-ring", 2, StallStories::plainRing),
           new Scenario("stalling-leader-with-patience", 3, StallStories::patience),
           new Scenario("stalling-in-bursts", 3, StallStories::bursts),
-          new Scenario("stalling-in-bursts-without-a-lock", 3, StallStories::burstsWithoutALock));
+          new Scenario("stalling-in-bursts-without-a-lock", 3, StallStories::burstsWithoutALock),
+          new Scenario("stalling-beside-another-program", 3, StallStories::besideAnotherProgram));
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
@@ -209,5 +212,20 @@ final class StallStories {
 
     story.followers.forEach(it -> sim.node(it).leave());
     sim.runUntil(Duration.ofSeconds(5), "it leads, as nobody else can", story.leader::leads);
+  }
+
+  /** That program takes the lowest token for the leader, so the lead returns after each burst. */
+  private static void besideAnotherProgram(Simulation sim, int count) {
+    sim.startAll(count);
+    var story = new StallStories(sim, count);
+    InstanceDesc other =
+        InstanceDesc.of("other-program", "10.0.0.1:80", "")
+            .withState(InstanceState.ACTIVE)
+            .withTimestamp(sim.time().now().getEpochSecond(), 0);
+    story.leader.write(ring -> ring.with(other));
+
+    story.loadInBursts(2_000, 10_000, Duration.ofSeconds(5));
+
+    sim.runUntil(MINUTE.multipliedBy(2), "it leads again", story.leader::leads);
   }
 }
