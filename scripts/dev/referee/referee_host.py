@@ -130,6 +130,13 @@ class RefereeHost(Host):
     def use_endpoint(self, member: Host) -> None:
         self._options.append(f"--set=rings.default.kvstore.etcd.endpoints=[{member.ip}:2379]")
 
+    def use_seeds(self, seeds: list["RefereeHost"]) -> None:
+        self._options += [f"--join={it.ip}:7946" for it in seeds]
+
+    def replace_endpoint(self, old: Host, new: Host) -> None:
+        self._options = [it.replace(f"{old.ip}:2379", f"{new.ip}:2379") for it in self._options]
+        self.config.write_text(self.config.read_text().replace(f"{old.ip}:2379", f"{new.ip}:2379"))
+
     def serve_locks(self) -> None:
         self._options.append("--set=locks.enabled=true")
 

@@ -6,6 +6,7 @@ import re
 import shutil
 import signal
 import subprocess
+import time
 import uuid
 from abc import ABC, abstractmethod
 from functools import partial
@@ -99,12 +100,12 @@ class Etcd(Store):
     def __init__(self, is_current: bool, has_tls: bool) -> None:
         super().__init__()
         self._is_current = is_current
-        self._has_tls = has_tls
+        self.has_tls = has_tls
         self._restores = 0  # with a new cluster ID
         self._password = str(uuid.uuid4())
 
     def _run_members(self) -> None:
-        if self._has_tls:
+        if self.has_tls:
             make_certificates([it.ip for it in self.members])
         for member in self.members:
             self._run(member)
@@ -113,7 +114,7 @@ class Etcd(Store):
         """It compacts every minute, so that watches meet compactions in a short run too."""
         url = self._url(member)
         serving = [f"--listen-client-urls={url}", f"--advertise-client-urls={url}", f"--listen-peer-urls=http://{member.ip}:2380"]
-        if self._has_tls:
+        if self.has_tls:
             files = {"trusted-ca-file": "ca.pem", "cert-file": "server.pem", "key-file": "server.key"}
             serving += ["--client-cert-auth", *(f"--{option}={CERTIFICATES / file}" for option, file in files.items())]
         program = os.environ["REFEREE_ETCD"] if self._is_current else "etcd"
@@ -126,12 +127,12 @@ class Etcd(Store):
         return [f"--name={member.name}", f"--data-dir={member.data}/etcd", peer, f"--initial-cluster={cluster}"]
 
     def _url(self, member: Host) -> str:
-        return f"{'https' if self._has_tls else 'http'}://{member.ip}:2379"
+        return f"{'https' if self.has_tls else 'http'}://{member.ip}:2379"
 
     def _client_files(self, *options: str) -> list[str]:
         """Takes the names of the options for the CA, the certificate and its key."""
         files = zip(options, ("ca.pem", "client.pem", "client.key"), strict=True)
-        return [f"{option}={CERTIFICATES / file}" for option, file in files] if self._has_tls else []
+        return [f"{option}={CERTIFICATES / file}" for option, file in files] if self.has_tls else []
 
     def _etcdctl(self, *words: str, members: list[Host] | None = None, typed: str = "", check: bool = True) -> subprocess.CompletedProcess[str]:
         endpoints = ",".join(map(self._url, members or self.members))
@@ -171,18 +172,21 @@ class Etcd(Store):
         self._etcdctl("snapshot", "save", str(SNAPSHOT), members=[self.leader() or self.members[0]])
 
     def restore(self, raises_revision: bool) -> None:
+        for member in self.members:
+            member.stop("etcd")
+            shutil.rmtree(member.data / "etcd")
+        self._restore_files(raises_revision)
+        for member in self.members:
+            member.boot()
+        self._await_health()
+
+    def _restore_files(self, raises_revision: bool) -> None:
         """Only a current etcd can raise the revision."""
         program = os.environ["REFEREE_ETCDUTL"] if self._is_current else "etcdctl"
         options = ["--bump-revision=1000000000", "--mark-compacted"] if raises_revision and self._is_current else []
         options.append(f"--initial-cluster-token=etcd-cluster{self._restores or ''}")
         for member in self.members:
-            member.stop("etcd")
-        for member in self.members:
-            shutil.rmtree(member.data / "etcd")
             run_tool(program, "snapshot", "restore", str(SNAPSHOT), *self._identity(member), *options)
-        for member in self.members:
-            member.boot()
-        self._await_health()
 
     def change_id(self) -> None:
         """The next restore gives the cluster another ID."""
@@ -194,10 +198,45 @@ class Etcd(Store):
         shutil.rmtree(member.data / "etcd")
         self._run(member, is_alone=True)
 
+    def force_new_cluster(self, member: Host, is_empty: bool = False) -> None:
+        """The member goes on as a cluster of its own, with the same ID. It must not reach the others, because it would shut them down."""
+        member.stop("etcd")
+        if is_empty:  # the same flags give the same ID, and the member writes it to its disk before it meets anybody
+            shutil.rmtree(member.data / "etcd")
+            self._run(member)
+            until("the member has saved its ID", lambda: member.ask("/version", port=2380)[0] != 0)
+            time.sleep(1)
+            member.stop("etcd", signal.SIGTERM)
+        self._run(member, "--force-new-cluster")
+        until("the member answers alone", partial(self._succeeds, [member], "endpoint", "health", "--command-timeout=2s"), pause=0.5)
+
+    def grow_from(self, survivor: Host) -> None:
+        """Adds the other members, which must be stopped, to the survivor's cluster."""
+        survivor.stop("etcd", signal.SIGTERM)
+        self._run(survivor)
+        joined = [survivor]
+        for member in [it for it in self.members if it is not survivor]:
+            shutil.rmtree(member.data / "etcd")
+            until("etcd adds a member", partial(self._succeeds, joined, "member", "add", member.name, f"--peer-urls=http://{member.ip}:2380"), pause=1)
+            joined.append(member)
+            self._run(member, "--initial-cluster-state=existing", "--initial-cluster=" + ",".join(f"{it.name}=http://{it.ip}:2380" for it in joined))
+            member.repair()
+
+    def move(self) -> list[Host]:
+        """Copies all data to three new members, and returns the old ones, which keep running."""
+        self.save()
+        old, self.members = self.members, [Host(disk="2g", prefix="store") for _ in range(3)]
+        self._restore_files(raises_revision=False)
+        for member in self.members:
+            self._run(member)
+        self._await_health()
+        return old
+
     def add_again(self, member: Host) -> None:
         """As etcd's manual replaces a failed member."""
         member.stop("etcd")
         shutil.rmtree(member.data / "etcd")
+        member.run("nft", "flush ruleset")
         others = [it for it in self.members if it is not member]
         old = next(line.split(",")[0] for line in self._etcdctl("member", "list", members=others).stdout.splitlines() if f" {member.name}," in line)
         for words in (["remove", old], ["add", member.name, f"--peer-urls=http://{member.ip}:2380"]):

@@ -15,6 +15,7 @@ from referee_store import Consul, Etcd, Store
 from waiting import until
 
 LAST_WITHOUT_JOB_ENTRIES = "a55a00f5"
+MAX_MOVE = 55  # seconds; less than the wait for another history, so that no daemon can have waited for that
 
 
 class StoreEvents(Events):
@@ -41,7 +42,11 @@ class StoreEvents(Events):
             if not cluster.setup.has_one_endpoint:  # there, work rests if the leader's member fails
                 own[f"{verb}-member"] = partial(self.lose_member, fault)
         if isinstance(store, Etcd):
-            own |= {"stranger": partial(self.stranger, store), "restore-new-id": partial(self.restore_new_id, store)}
+            of_etcd = {"stranger": self.stranger, "empty-member": self.empty_member, "new-daemon": self.new_daemon}
+            of_etcd |= {"force-new-cluster": self.force_new_cluster, "restore-new-id": self.restore_new_id}
+            if not store.has_tls:  # the certificates name the first members
+                of_etcd["move-etcd"] = self.move_etcd
+            own |= {name: partial(event, store) for name, event in of_etcd.items()}
         if isinstance(store, Consul):
             own["replace-token"] = partial(self.replace_token, store)
         self._early = {"fill", *own}
@@ -122,21 +127,100 @@ class StoreEvents(Events):
             cluster.await_work()
 
     def stranger(self, etcd: Etcd) -> None:
-        """A member loses its disk, and returns as a cluster of its own. A daemon that knows it then misses the true members."""
-        cluster, host = self._cluster, self._victim()
-        member = cluster.member_of(host)
-        say(f"  starts {member.name} as a cluster of its own, and cuts {host.name} off from the others")
+        """A member loses its disk, and returns as a cluster with another ID. A daemon that knows it then misses the true members."""
+        host = self._victim()
+        etcd.start_alone(self._cluster.member_of(host))
+        self._meet_lone_member(etcd, host)
+
+    def empty_member(self, etcd: Etcd) -> None:
+        """The lone member has the ID of the store, as a first member has that returns with its old flags."""
+        host = self._victim()
+        self._isolate(etcd, self._cluster.member_of(host), is_empty=True)
+        self._meet_lone_member(etcd, host)
+
+    def new_daemon(self, etcd: Etcd) -> None:
+        """A daemon that has saved nothing meets the lone member first."""
+        host = self._victim()
+        host.stop("daemon")
+        host.wipe_disk()
+        host.use_seeds(self._others(host))
+        self._isolate(etcd, self._cluster.member_of(host), is_empty=True)
+        self._meet_lone_member(etcd, host)
+
+    def _isolate(self, etcd: Etcd, member: Host, is_empty: bool) -> None:
+        separate(member, [it for it in etcd.members if it is not member])
+        self._cluster.pause(8)  # the others elect a leader, and go on
+        etcd.force_new_cluster(member, is_empty)
+
+    def _meet_lone_member(self, etcd: Etcd, host: RefereeHost) -> None:
+        cluster, member = self._cluster, self._cluster.member_of(host)
+        say(f"  has started {member.name} as a cluster of its own, and cuts {host.name} off from the others")
+        keys = etcd.list_keys([member])
         with cluster.with_one_leader():
-            etcd.start_alone(member)
             separate(host, [it for it in etcd.members if it is not member])
+            if host.needs_start("daemon"):
+                host.run_daemon()
             named = f"{member.ip}:2379 has the cluster ID"
             cluster.wait_out(lambda: "" if named in str(self._cluster.warnings_of(host)) else f"{host.name} doesn't name {member.name}")
-            cluster.pause(70)  # longer than the wait for a new ID
+            cluster.pause(70)  # longer than the wait for another history
             cluster.await_work(elsewhere={"lead": host})
-            if keys := etcd.list_keys([member]):
-                raise BrokenPromise(f"daemons have written to {member.name}: {keys}")
-            cluster.repair()
+            if written := set(etcd.list_keys([member])).difference(keys):
+                raise BrokenPromise(f"daemons have written to {member.name}: {written}")
+            member.stop("etcd")
+            for each in [host, *etcd.members]:
+                each.run("nft", "flush ruleset")
             etcd.add_again(member)
+
+    def force_new_cluster(self, etcd: Etcd) -> None:
+        """First as etcd's manual recovers from the loss of most members. Then by mistake, while the others go on."""
+        cluster, survivor = self._cluster, etcd.leader() or etcd.members[0]
+        lost = [it for it in etcd.members if it is not survivor]
+        with cluster.with_one_leader():
+            for member in lost:
+                cut(member)
+            etcd.force_new_cluster(survivor)
+            cluster.await_work()
+            for member in lost:
+                member.stop("etcd")
+            etcd.grow_from(survivor)
+        cluster.recover()
+        if not cluster.setup.has_one_endpoint:  # there, the survivor's daemon can't tell the two histories apart
+            host = self._victim()
+            self._isolate(etcd, cluster.member_of(host), is_empty=False)
+            self._meet_lone_member(etcd, host)
+
+    def move_etcd(self, etcd: Etcd) -> None:
+        """All daemons move to a copy of etcd, except one that is off. That one returns with the old endpoints."""
+        cluster, late = self._cluster, self._victim()
+        movers = self._others(late)
+        self._power_off(late)
+        cluster.await_work()
+        for host in movers:
+            host.stop("daemon", signal.SIGUSR1)
+        old = etcd.move()
+
+        def start_anew(host: RefereeHost) -> None:
+            for pair in zip(old, etcd.members, strict=True):
+                host.replace_endpoint(*pair)
+            host.run_daemon()
+
+        began = time.monotonic()
+        for host in movers:
+            start_anew(host)
+        cluster.wait_out(lambda: "" if any(it.leads() for it in movers) else "nobody leads in the new etcd")
+        took = time.monotonic() - began
+        say(f"  a daemon leads in the new etcd after {took:.0f} s")
+        if took > MAX_MOVE:
+            raise BrokenPromise(f"the move has taken {took:.0f} s")
+        cluster.await_work()
+        late.repair()
+        warnings = {late: "still uses the old etcd"} | dict.fromkeys(movers, f"still use the old one: {late.name}.")
+        cluster.wait_out(lambda: next((f"{it.name} doesn't warn" for it, text in warnings.items() if text not in str(cluster.warnings_of(it))), ""))
+        cluster.await_work(elsewhere={"lead": late})
+        late.stop("daemon", signal.SIGUSR1)
+        start_anew(late)
+        for member in old:
+            member.power_off()
 
     def restore_new_id(self, etcd: Etcd) -> None:
         etcd.change_id()

@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** A line to a port of this host that can be cut. */
 public final class TcpProxy implements AutoCloseable {
   private final ServerSocket server;
-  private final int target;
+  private volatile int target;
   private final List<Socket> open = new CopyOnWriteArrayList<>();
   private volatile boolean cut;
 
@@ -21,6 +21,11 @@ public final class TcpProxy implements AutoCloseable {
     this.target = target;
     this.server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     thread(this::accept);
+  }
+
+  /** New connections go to this port, as those of a balancer do. Open ones stay. */
+  public void redirect(int port) {
+    target = port;
   }
 
   public int port() {

@@ -18,6 +18,7 @@ import io.ringdaemon.daemon.runtime.Machine;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingValue;
+import io.ringdaemon.daemon.runtime.RivalLeaders;
 import io.ringdaemon.daemon.runtime.StoreWarnings;
 import io.ringdaemon.daemon.runtime.Stores;
 import io.ringdaemon.feature.dns.Dns;
@@ -139,9 +140,10 @@ public final class Startup {
 
     var clusters =
         new EtcdClusters(
+            node.world(),
             new CheckedLines(dataDir, dataDir.resolve("etcd-clusters")),
             first.memberlist().clusterLabel(),
-            loop::nanoTime);
+            first.gossips() && !first.memberlist().joinMembers().isEmpty());
     Stores stores = stores(node, clusters);
     ConfiguredRings configured = new ConfiguredRings(first, stores);
     dataDir.requireReadable(TableNames.inUse(first, configured.stores()));
@@ -257,7 +259,7 @@ public final class Startup {
             threads,
             node.gossip().map(Gossip::store),
             first.memberlist().joinThroughStore(),
-            clusters::trustFor,
+            clusters::guardFor,
             metrics),
         Stores::stop);
   }
@@ -269,6 +271,7 @@ public final class Startup {
       ApplicationRings applications,
       RefusedJobs refusedJobs) {
     run(new LoneGossip(node, rings.values()));
+    run(node.create(() -> RivalLeaders.start(node, rings.values())));
     rings.values().forEach(ring -> PausedWork.watch(node, ring.store()).ifPresent(this::run));
     run(new StorePeerWarnings(rings.values().stream().flatMap(it -> it.peers().stream()).toList()));
     Locks.start(node, rings).forEach(this::run);

@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
     description = {
       "Use another cluster of etcd as the store",
       "",
-      "A daemon refuses an etcd with another cluster ID, as after some restores. Run this on each host to accept that ID at once. Hosts that still use the old cluster would have a leader of their own."
+      "A daemon refuses an etcd with another cluster ID or older data, as after a restore. Run this on each host to accept it at once. Hosts that still use the old cluster would have a leader of their own."
     },
     footer = {
       "",

@@ -1,142 +1,191 @@
 package io.ringdaemon.daemon.runtime;
 
-import io.ringdaemon.gossip.mesh.Mesh;
+import io.ringdaemon.daemon.runtime.EtcdGuard.Opinion;
 import io.ringdaemon.gossip.mesh.Peer;
-import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.kv.MalformedValueException;
-import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.store.etcd.ClusterTrust;
 import io.ringdaemon.time.World;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Asks peers when a cluster of etcd last answered them, and answers the same question
- * (docs/dev/formats.md, "The cluster of etcd"). Older daemons don't answer.
+ * Asks peers which history of etcd has their rings, and answers the same question
+ * (docs/dev/formats.md, "The cluster of etcd"). Daemons of 0.10.0 only say when a cluster last
+ * answered them, and older ones say nothing.
  *
- * <p>Confined to the loop. <b>Bounds:</b> one answer for each peer and each cluster asked about.
+ * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@value #MAX_READS} reads at a time.
  */
 final class ClusterQuestions {
-  private static final String TOPIC = "etcd-cluster";
+  private static final String QUESTION = "etcd-history";
+  private static final String ANSWER = "etcd-history-answer";
+  private static final String TOPIC_OF_0_10 = "etcd-cluster";
   private static final long NEVER = -1;
+  private static final long FAILED = -1; // in place of a revision
+  private static final int MAX_READS = 64;
 
-  /** A peer's word that a cluster is silent counts this long. A round of 1,000 peers takes less. */
-  private static final Duration AGREEMENT = Duration.ofSeconds(60);
+  /** At each check of a guard that needs its peers. */
+  private static final int MAX_ASKED = 8;
 
-  /** {@code silence}: for how long the cluster hadn't answered there; empty if it never had. */
-  private record Answer(long at, Optional<Duration> silence) {}
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** An answer repeats it. {@code keys}: of the asker's rings in that etcd. */
+  private record Question(long askedAt, long cluster, long revision, List<String> keys) {
+    static Question parse(List<String> words) {
+      return new Question(
+          Long.parseLong(words.get(0)),
+          Long.parseLong(words.get(1)),
+          Long.parseLong(words.get(2)),
+          OtherDaemons.split(words.get(3)));
+    }
+
+    String words() {
+      return askedAt + " " + cluster + " " + revision + " " + OtherDaemons.joined(keys);
+    }
+  }
 
   private final World world;
-  private final Courier courier;
-  private final Supplier<List<Peer>> peers;
-  private final Supplier<List<String>> savedPeers;
-  private final Collection<ClusterTrust> stores;
-  private final Map<Long, Map<String, Answer>> answers = new HashMap<>(); // by cluster and node
+  private final OtherDaemons others;
+  private final Collection<EtcdGuard> guards;
+  private final Map<EtcdGuard, OtherDaemons.Turns> turns = new HashMap<>();
+  private int reads;
 
-  ClusterQuestions(
-      World world,
-      Courier courier,
-      Supplier<List<Peer>> peers,
-      Supplier<List<String>> savedPeers,
-      Collection<ClusterTrust> stores) {
+  ClusterQuestions(World world, OtherDaemons others, Collection<EtcdGuard> guards) {
     this.world = world;
-    this.courier = courier;
-    this.peers = peers;
-    this.savedPeers = savedPeers;
-    this.stores = stores;
-    courier.receive(TOPIC, this::received);
+    this.others = others;
+    this.guards = guards;
+    others.receive(QUESTION, (from, words) -> answer(from, Question.parse(words)));
+    others.receive(ANSWER, this::onAnswer);
+    others.courier().receive(TOPIC_OF_0_10, this::onOlderMessage);
   }
 
-  /** Asks up to {@code count} peers: those whose last answer is oldest. */
-  void ask(long cluster, int count) {
-    Map<String, Answer> known = answers.computeIfAbsent(cluster, any -> new HashMap<>());
-    long now = world.nanoTime();
-    known.values().removeIf(it -> now - it.at > AGREEMENT.toNanos());
-    List<NodeLife> reachable =
-        peers.get().stream()
-            .filter(it -> it.state().reachable() && !Mesh.isOtherProgram(it.id()))
-            .map(Peer::id)
-            .toList();
-    // Among those that haven't answered, chance decides, because some of them never will.
-    Map<NodeLife, Long> ages = new HashMap<>();
-    for (NodeLife peer : reachable) {
-      Answer last = known.get(peer.name());
-      ages.put(
-          peer,
-          last == null ? AGREEMENT.toNanos() + world.chance().nextInt(1 << 20) : now - last.at);
+  /** Must follow each check of the guard. A former cluster is watched for ever, but slowly. */
+  void ask(EtcdGuard guard) {
+    ClusterTrust.Ids ids = guard.trust().ids();
+    if (guard.needsPeers()) {
+      ask(guard, ids.own(), MAX_ASKED);
+    } else if (ids.former() != ClusterTrust.NONE) {
+      ask(guard, ids.former(), 1);
     }
-    reachable.stream()
-        .sorted(Comparator.comparing(ages::get, Comparator.reverseOrder()))
-        .limit(count)
-        .forEach(it -> courier.send(it, TOPIC, ByteBuffer.allocate(8).putLong(cluster).array()));
   }
 
-  private void received(NodeLife from, byte[] message) {
-    ByteBuffer fields = ByteBuffer.wrap(message);
-    if (message.length == Long.BYTES) {
-      answer(from, fields.getLong());
-    } else if (message.length >= 2 * Long.BYTES) {
-      onAnswer(from, fields.getLong(), fields.getLong());
-    } else {
+  private void ask(EtcdGuard guard, long cluster, int count) {
+    long now = world.nanoTime();
+    var question = new Question(now, cluster, guard.trust().revision(), List.copyOf(guard.keys()));
+    var order = turns.computeIfAbsent(guard, any -> new OtherDaemons.Turns());
+    for (Peer peer : order.next(others.running(), now, count, PAUSE)) {
+      if (peer.release().startsWith("0.10.")) {
+        others
+            .courier()
+            .send(peer.id(), TOPIC_OF_0_10, ByteBuffer.allocate(8).putLong(cluster).array());
+      } else {
+        others.send(peer.id(), QUESTION, question.words());
+      }
+    }
+  }
+
+  private Stream<EtcdGuard> guardsOf(Question question) {
+    return guards.stream().filter(it -> !Collections.disjoint(it.keys(), question.keys));
+  }
+
+  private void answer(NodeLife to, Question question) {
+    long silence = silenceOf(guardsOf(question), question.cluster);
+    Optional<EtcdGuard> using =
+        guardsOf(question)
+            .filter(it -> it.trust().ids().own() != ClusterTrust.NONE && !it.hasLostHistory())
+            .filter(
+                it ->
+                    question.cluster == ClusterTrust.NONE
+                        || question.cluster == it.trust().ids().own())
+            .findFirst();
+    if (using.isEmpty()) {
+      others.send(to, ANSWER, question.words(), silence, ClusterTrust.NONE, 0, 0);
+    } else if (reads < MAX_READS) {
+      reads++;
+      EtcdGuard guard = using.get();
+      long cluster = guard.trust().ids().own();
+      var unused =
+          guard
+              .readRevision()
+              .exceptionally(failure -> FAILED)
+              .thenAcceptAsync(
+                  read -> {
+                    reads--;
+                    long revision = guard.trust().ids().own() == cluster ? read : FAILED;
+                    others.send(
+                        to,
+                        ANSWER,
+                        question.words(),
+                        silence,
+                        cluster,
+                        revision,
+                        guard.move().at());
+                  },
+                  world.loop());
+    }
+  }
+
+  private static long silenceOf(Stream<EtcdGuard> stores, long cluster) {
+    return stores
+        .flatMap(it -> it.trust().silenceOf(cluster).stream())
+        .mapToLong(Duration::toMillis)
+        .min()
+        .orElse(NEVER);
+  }
+
+  private void onAnswer(NodeLife from, List<String> words) {
+    Question question = Question.parse(words);
+    long silence = Long.parseLong(words.get(4));
+    var seen = new ClusterTrust.Header(Long.parseLong(words.get(5)), Long.parseLong(words.get(6)));
+    long movedAt = Long.parseLong(words.get(7));
+    boolean disagrees = seen.cluster() != ClusterTrust.NONE && seen.revision() >= question.revision;
+    Opinion otherwise = seen.revision() == FAILED ? Opinion.UNKNOWN : Opinion.AGREES;
+    for (EtcdGuard guard : guardsOf(question).toList()) {
+      noteSilence(guard, question.cluster, silence);
+      if (guard.needsPeers() && question.cluster == guard.trust().ids().own()) {
+        guard.onOpinion(from.name(), question.askedAt, disagrees ? Opinion.DISAGREES : otherwise);
+        if (disagrees && !guard.trust().hasOwnHistory()) {
+          guard.followPeer(seen, movedAt);
+        }
+      }
+    }
+  }
+
+  private static void noteSilence(EtcdGuard guard, long cluster, long millis) {
+    if (millis >= 0) {
+      guard.trust().onAnswerAtPeer(cluster, Duration.ofMillis(Math.min(millis, Integer.MAX_VALUE)));
+    }
+  }
+
+  private void onOlderMessage(NodeLife from, byte[] message) {
+    if (message.length != Long.BYTES && message.length < 2 * Long.BYTES) {
       throw new MalformedValueException("a question about etcd of " + message.length + " bytes");
     }
-  }
-
-  private void answer(NodeLife to, long cluster) {
-    long millis = silenceOf(cluster).map(Duration::toMillis).orElse(NEVER);
-    courier.send(to, TOPIC, ByteBuffer.allocate(16).putLong(cluster).putLong(millis).array());
-  }
-
-  private Optional<Duration> silenceOf(long cluster) {
-    return stores.stream().flatMap(it -> it.silenceOf(cluster).stream()).min(Duration::compareTo);
-  }
-
-  private void onAnswer(NodeLife from, long cluster, long millis) {
-    Map<String, Answer> known = answers.get(cluster);
-    if (known != null && known.size() <= Mesh.MAX_MEMBERS) {
-      Optional<Duration> silence =
-          Optional.of(Duration.ofMillis(Math.min(millis, Integer.MAX_VALUE)))
-              .filter(it -> !it.isNegative());
-      known.put(from.name(), new Answer(world.nanoTime(), silence));
-      silence.ifPresent(age -> stores.forEach(it -> it.onAnswerAtPeer(cluster, age)));
+    ByteBuffer fields = ByteBuffer.wrap(message);
+    long cluster = fields.getLong();
+    if (!fields.hasRemaining()) {
+      long millis = silenceOf(guards.stream(), cluster);
+      others
+          .courier()
+          .send(
+              from,
+              TOPIC_OF_0_10,
+              ByteBuffer.allocate(16).putLong(cluster).putLong(millis).array());
+      return;
     }
-  }
-
-  /** The peers that this cluster has answered within {@link ClusterTrust#SILENCE}. */
-  List<String> users(long cluster) {
-    return answers.getOrDefault(cluster, Map.of()).entrySet().stream()
-        .filter(it -> it.getValue().silence.filter(ClusterQuestions::isRecent).isPresent())
-        .map(Map.Entry::getKey)
-        .sorted()
-        .toList();
-  }
-
-  private static boolean isRecent(Duration silence) {
-    return silence.compareTo(ClusterTrust.SILENCE) < 0;
-  }
-
-  /**
-   * The peers that haven't answered about this cluster. If it hasn't answered since this daemon's
-   * start, the peers from before count too, because the daemon may be cut off from all of them.
-   */
-  List<String> silentPeers(long cluster) {
-    Set<String> names = new TreeSet<>(silenceOf(cluster).isEmpty() ? savedPeers.get() : List.of());
-    List<Peer> all = peers.get();
-    all.forEach(it -> names.remove(it.id().name()));
-    all.stream()
-        .filter(it -> it.state() != PeerState.LEFT && !Mesh.isOtherProgram(it.id()))
-        .forEach(it -> names.add(it.id().name()));
-    names.removeAll(answers.getOrDefault(cluster, Map.of()).keySet());
-    return List.copyOf(names);
+    long millis = fields.getLong();
+    for (EtcdGuard guard : guards) {
+      noteSilence(guard, cluster, millis);
+      if (cluster == guard.trust().ids().own()) {
+        guard.onOpinion(from.name(), world.nanoTime(), Opinion.UNKNOWN);
+      }
+    }
   }
 }

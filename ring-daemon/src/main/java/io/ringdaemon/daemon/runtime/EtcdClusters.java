@@ -1,18 +1,17 @@
 package io.ringdaemon.daemon.runtime;
 
 import io.ringdaemon.daemon.disk.CheckedLines;
+import io.ringdaemon.daemon.runtime.EtcdGuard.Saved;
 import io.ringdaemon.store.etcd.ClusterTrust;
 import io.ringdaemon.text.Failures;
-import io.ringdaemon.time.PeriodicTask;
+import io.ringdaemon.time.World;
 import io.ringdaemon.time.internal.Lane;
 import io.ringdaemon.time.internal.Ticket;
 import io.ringdaemon.time.internal.WorkQueue;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
-import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.api.Json;
-import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
@@ -28,54 +27,91 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Keeps the {@link ClusterTrust} of each etcd that this daemon uses. It saves their IDs, compares
- * them with the peers, warns, and takes the operator's decision.
+ * Runs the {@link EtcdGuard} of each etcd that this daemon uses. It saves what they know, shows
+ * their warnings, and takes the operator's decision.
  *
  * <p><b>Threading:</b> any thread; the checks run on the loop.
  */
 public final class EtcdClusters {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon.store");
   private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration INTERVAL_IN_DOUBT = Duration.ofMillis(200);
 
-  /** In each interval: while a new cluster waits to be accepted, and ever after. */
-  private static final int MAX_ASKED_BEFORE = 32;
-
-  private static final int MAX_ASKED_AFTER = 1;
+  /** Each write to etcd raises the revision, and isn't worth a write to the disk. */
+  private static final Duration SAVE_REVISION = Duration.ofSeconds(30);
 
   private record Accepted(String clusterId) {}
 
+  private final World world;
   private final CheckedLines file;
   private final String labelLine;
-  private final LongSupplier nanoTime;
+  private final boolean hasSeeds;
 
   /** By the name of the first ring in each store, so that a change of endpoints keeps the ID. */
-  private final Map<String, ClusterTrust> stores = new ConcurrentSkipListMap<>();
+  private final Map<String, EtcdGuard> guards = new ConcurrentSkipListMap<>();
 
-  private final Map<String, ClusterTrust.Ids> loaded = new HashMap<>();
-  private Map<String, ClusterTrust.Ids> saved;
+  private final Map<String, Saved> loaded = new HashMap<>();
+  private Map<String, Saved> saved;
+  private long savedAt;
   private boolean saveFailed;
   private volatile List<Finding> findings = List.of();
 
   /**
    * Reads the file, so not on the loop. A host that has got another {@code clusterLabel} has joined
    * other daemons, and forgets its IDs.
+   *
+   * @param hasSeeds whether it can meet peers before it has read a store
    */
-  public EtcdClusters(CheckedLines file, String clusterLabel, LongSupplier nanoTime) {
+  public EtcdClusters(World world, CheckedLines file, String clusterLabel, boolean hasSeeds) {
+    this.world = world;
     this.labelLine = "label " + clusterLabel;
     this.file = file;
-    this.nanoTime = nanoTime;
+    this.hasSeeds = hasSeeds;
     List<String> lines = file.read();
-    for (String line : lines) {
-      String[] words = line.split(" ", 4);
-      if (words[0].equals("cluster") && lines.contains(labelLine)) {
-        loaded.put(words[3], new ClusterTrust.Ids(parse(words[1]), parse(words[2])));
-      }
+    if (lines.contains(labelLine)) {
+      lines.forEach(this::load);
     }
     this.saved = Map.copyOf(loaded);
+    this.savedAt = world.nanoTime();
+  }
+
+  private void load(String line) {
+    if (line.startsWith("cluster ")) {
+      String[] words = line.split(" ", 4);
+      var ids = new ClusterTrust.Ids(parse(words[1]), parse(words[2]));
+      loaded.put(words[3], new Saved(ids, 0, List.of(), Saved.NOTHING.move()));
+    } else if (line.startsWith("history ")) {
+      String[] words = line.split(" ", 7);
+      var move =
+          new EtcdGuard.Move(
+              Long.parseLong(words[3]), parse(words[4]), OtherDaemons.split(words[5]));
+      loaded.computeIfPresent(
+          words[6],
+          (ring, it) ->
+              new Saved(it.ids(), Long.parseLong(words[1]), OtherDaemons.split(words[2]), move));
+    }
+  }
+
+  private static Stream<String> linesOf(String ring, Saved it) {
+    return Stream.of(
+        String.join(
+            " ",
+            "cluster",
+            ClusterTrust.text(it.ids().own()),
+            ClusterTrust.text(it.ids().former()),
+            ring),
+        String.join(
+            " ",
+            "history",
+            Long.toString(it.revision()),
+            OtherDaemons.joined(it.endpoints()),
+            Long.toString(it.move().at()),
+            ClusterTrust.text(it.move().from()),
+            OtherDaemons.joined(it.move().endpoints()),
+            ring));
   }
 
   private static long parse(String id) {
@@ -83,139 +119,90 @@ public final class EtcdClusters {
   }
 
   /** For an etcd that is opened now, first of all for {@code ring}. */
-  public ClusterTrust trustFor(String ring) {
-    if (stores.containsKey(ring)) {
-      return trustFor(ring + "+"); // a partition ring of the same name, in another etcd
+  public EtcdGuard guardFor(String ring, List<String> endpoints) {
+    if (guards.containsKey(ring)) {
+      return guardFor(ring + "+", endpoints); // a partition ring of the same name, in another etcd
     }
-    var trust = new ClusterTrust(loaded.getOrDefault(ring, ClusterTrust.Ids.UNKNOWN), nanoTime);
-    stores.put(ring, trust);
-    return trust;
+    var guard = new EtcdGuard(world, loaded.getOrDefault(ring, Saved.NOTHING), endpoints);
+    guard.trust().awaitPeers(hasSeeds);
+    guards.put(ring, guard);
+    return guard;
   }
 
   /** Also for a daemon without etcd, which must answer its peers. On the loop. */
   public Feature start(NodeContext node) {
-    Optional<ClusterQuestions> peers =
-        node.gossip()
-            .map(
-                it ->
-                    new ClusterQuestions(
-                        node.world(),
-                        it.store().courier(),
-                        it.mesh()::peers,
-                        it.mesh()::savedPeers,
-                        stores.values()));
-    if (!stores.isEmpty()) {
-      var unused = PeriodicTask.start(node.world(), INTERVAL, 0.1, () -> check(peers));
-    }
-    return new Shown(node.work());
+    return start(OtherDaemons.of(node));
   }
 
-  private void check(Optional<ClusterQuestions> peers) {
+  Feature start(OtherDaemons others) {
+    var questions = new ClusterQuestions(world, others, guards.values());
+    var notices = new MoveNotices(world, others, guards.values());
+    if (!guards.isEmpty()) {
+      check(others, questions, notices);
+    }
+    return new Shown(WorkQueue.of(world.loop()));
+  }
+
+  private void check(OtherDaemons others, ClusterQuestions questions, MoveNotices notices) {
     List<Finding> found = new ArrayList<>();
-    stores.values().forEach(trust -> check(trust, peers).ifPresent(found::add));
+    try {
+      for (EtcdGuard guard : guards.values()) {
+        guard.check(others).ifPresent(found::add);
+        questions.ask(guard);
+        notices.tell(guard).ifPresent(found::add);
+      }
+    } finally {
+      boolean isInDoubt = guards.values().stream().anyMatch(EtcdGuard::needsPeers);
+      world
+          .loop()
+          .after(isInDoubt ? INTERVAL_IN_DOUBT : INTERVAL, () -> check(others, questions, notices));
+    }
     if (found.size() > findings.size()) {
       found.forEach(it -> LOG.log(Level.WARNING, "{0} {1}", it.what(), it.action()));
     }
     findings = List.copyOf(found);
-    var unused = save();
-  }
-
-  static Optional<Finding> check(ClusterTrust trust, Optional<ClusterQuestions> peers) {
-    ClusterTrust.Ids ids = trust.ids();
-    if (ids.former() != ClusterTrust.NONE) {
-      peers.ifPresent(it -> it.ask(ids.former(), MAX_ASKED_AFTER));
+    Map<String, Saved> now = toSave();
+    if (world.nanoTime() - savedAt >= SAVE_REVISION.toNanos()
+        || now.entrySet().stream().anyMatch(it -> !onlyRose(it.getKey(), it.getValue()))) {
+      var unused = save();
     }
-    List<String> users = peers.map(it -> it.users(ids.own())).orElse(List.of());
-    List<String> silent = List.of();
-    if (trust.successor().isPresent()) {
-      peers.ifPresent(it -> it.ask(ids.own(), MAX_ASKED_BEFORE));
-      silent = peers.map(it -> it.silentPeers(ids.own())).orElse(List.of());
-      if (users.isEmpty() && silent.isEmpty()) {
-        trust.onPeersAgree();
-      }
-    }
-    if (trust.successor().isPresent()) {
-      return Optional.of(replaced(trust, users, silent));
-    }
-    return trust.isInConflict()
-        ? Optional.of(conflict(trust.ids()))
-        : Optional.of(trust).filter(it -> !it.strangers().isEmpty()).map(EtcdClusters::strangers);
   }
 
-  private static String listed(ClusterTrust trust) {
-    return trust.strangers().entrySet().stream()
-        .map(
-            it ->
-                "%s has the cluster ID %s".formatted(it.getKey(), ClusterTrust.text(it.getValue())))
-        .collect(Collectors.joining(", "));
+  /** Whether nothing but a higher revision is new since the last save. */
+  private boolean onlyRose(String ring, Saved now) {
+    Saved last = saved.getOrDefault(ring, Saved.NOTHING);
+    return last.equals(
+        new Saved(
+            now.ids(), Math.min(last.revision(), now.revision()), now.endpoints(), now.move()));
   }
 
-  private static Finding strangers(ClusterTrust trust) {
-    long own = trust.ids().own();
-    return new Finding(
-        ProblemCode.STORE_FOREIGN,
-        Finding.Level.WARNING,
-        "another etcd",
-        own == ClusterTrust.NONE
-            ? "The endpoints of etcd belong to different clusters: %s.".formatted(listed(trust))
-            : "An endpoint of etcd belongs to another cluster: %s, but the store has %s."
-                .formatted(listed(trust), ClusterTrust.text(own)),
-        "This daemon refuses its answers. A member that has lost its disk may have started a cluster of its own.",
-        "Add that member to the right cluster again, or correct the endpoints. If it is the right one, run \"ring-daemon accept-etcd ID\".");
-  }
-
-  private static Finding replaced(ClusterTrust trust, List<String> users, List<String> silent) {
-    String outlook;
-    if (!users.isEmpty()) {
-      outlook =
-          "That cluster has answered %s within the last minute.".formatted(Wording.names(users));
-    } else if (!silent.isEmpty()) {
-      outlook =
-          "The ID couldn't be compared with %s: no answer, or an older release."
-              .formatted(Wording.names(silent));
-    } else {
-      outlook = "The new ID is accepted when that cluster has been silent for a minute.";
-    }
-    return new Finding(
-        ProblemCode.STORE_FOREIGN,
-        Finding.Level.WARNING,
-        "another etcd",
-        "Only another cluster of etcd answers: %s, but the store has %s. %s"
-            .formatted(listed(trust), ClusterTrust.text(trust.ids().own()), outlook),
-        "This daemon refuses its answers, so it can't lead or write.",
-        "If you have restored or replaced etcd, and no daemon uses the old cluster, run \"ring-daemon accept-etcd %s\". Otherwise repair that endpoint."
-            .formatted(ClusterTrust.text(trust.successor().orElse(ClusterTrust.NONE))));
-  }
-
-  private static Finding conflict(ClusterTrust.Ids ids) {
-    return new Finding(
-        ProblemCode.STORE_FOREIGN,
-        Finding.Level.ALARM,
-        "two etcds",
-        "This daemon has accepted the cluster %s of etcd, but the former cluster %s answers again, here or at a peer."
-            .formatted(ClusterTrust.text(ids.own()), ClusterTrust.text(ids.former())),
-        "Each could have a leader, so this daemon doesn't lead or write.",
-        "Stop the wrong cluster, and wait a minute. Or run \"ring-daemon accept-etcd ID\" with the right one on every host.");
+  private Map<String, Saved> toSave() {
+    Map<String, Saved> now = new TreeMap<>();
+    guards.forEach((ring, guard) -> now.put(ring, guard.toSave()));
+    now.values().removeIf(it -> it.ids().equals(ClusterTrust.Ids.UNKNOWN));
+    return now;
   }
 
   /** On the loop. */
   private CompletionStage<Void> save() {
-    Map<String, ClusterTrust.Ids> now = new TreeMap<>();
-    stores.forEach((ring, trust) -> now.put(ring, trust.ids()));
-    now.values().removeIf(ClusterTrust.Ids.UNKNOWN::equals);
+    Map<String, Saved> now = toSave();
     if (now.equals(saved) || now.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
     List<String> lines = new ArrayList<>(List.of(labelLine));
     now.forEach(
-        (ring, ids) -> {
-          String own = ClusterTrust.text(ids.own());
-          lines.add("cluster %s %s %s".formatted(own, ClusterTrust.text(ids.former()), ring));
-          if (!saveFailed && !ids.equals(saved.get(ring))) {
-            LOG.log(Level.INFO, "etcd cluster id={0} ring={1}", own, ring);
+        (ring, it) -> {
+          linesOf(ring, it).forEach(lines::add);
+          if (!saveFailed && !it.ids().equals(saved.getOrDefault(ring, Saved.NOTHING).ids())) {
+            LOG.log(
+                Level.INFO,
+                "etcd cluster id={0} ring={1}",
+                ClusterTrust.text(it.ids().own()),
+                ring);
           }
         });
     saved = now;
+    savedAt = world.nanoTime();
     return file.write(lines).whenComplete((done, failure) -> onSaved(Optional.ofNullable(failure)));
   }
 
@@ -236,8 +223,8 @@ public final class EtcdClusters {
   /** On the loop. */
   private CompletionStage<Response> accept(long cluster) {
     boolean accepted = false;
-    for (ClusterTrust trust : stores.values()) {
-      accepted |= trust.accept(cluster);
+    for (EtcdGuard guard : guards.values()) {
+      accepted |= guard.accept(cluster);
     }
     String id = ClusterTrust.text(cluster);
     return accepted

@@ -12,19 +12,20 @@ import io.ringdaemon.kv.StoredMap;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.RemoteKvStore;
+import io.ringdaemon.store.Stored;
 import io.ringdaemon.store.consul.ConsulBackend;
 import io.ringdaemon.store.consul.ConsulConfig;
-import io.ringdaemon.store.etcd.ClusterTrust;
 import io.ringdaemon.store.etcd.EtcdConfig;
 import io.ringdaemon.store.etcd.EtcdStore;
 import io.ringdaemon.store.multi.MultiKvStore;
 import io.ringdaemon.time.World;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * The stores of a daemon's rings. Rings that are kept at the same place share a store and its
@@ -37,7 +38,7 @@ public final class Stores {
   private final Optional<GossipKvStore> gossip;
   private final Metrics metrics;
   private final KvStore memory;
-  private final Function<String, ClusterTrust> trusts;
+  private final BiFunction<String, List<String>, EtcdGuard> guards;
   private final StoreCredentials credentials;
 
   /** The mesh whose trusted time counts for all stores; empty if the host's clock does. */
@@ -46,28 +47,36 @@ public final class Stores {
   /** By the options of a store of that kind. */
   private final Map<Record, Remote> remotes = new LinkedHashMap<>();
 
+  private final Map<KvStoreConfig.Etcd, EtcdGuard> guarded = new HashMap<>();
+
   private record Remote(Backend backend, RemoteKvStore store) {}
 
   /** {@code gossip}: there if {@link DaemonConfig#gossips}. */
   public Stores(World world, Optional<GossipKvStore> gossip, Metrics metrics) {
-    this(world, RealThreads.INSTANCE, gossip, false, ring -> new ClusterTrust(), metrics);
+    this(
+        world,
+        RealThreads.INSTANCE,
+        gossip,
+        false,
+        (ring, endpoints) -> new EtcdGuard(world, EtcdGuard.Saved.NOTHING, endpoints),
+        metrics);
   }
 
   /**
    * For a daemon.
    *
    * @param sharesTime the mesh has the daemons of the stored rings, and compares their clocks
-   * @param trusts see {@link EtcdClusters#trustFor}
+   * @param guards see {@link EtcdClusters#guardFor}
    */
   public Stores(
       World world,
       Threads threads,
       Optional<GossipKvStore> gossip,
       boolean sharesTime,
-      Function<String, ClusterTrust> trusts,
+      BiFunction<String, List<String>, EtcdGuard> guards,
       Metrics metrics) {
     this.credentials = new StoreCredentials(threads);
-    this.trusts = trusts;
+    this.guards = guards;
     this.clock = gossip.filter(any -> sharesTime);
     this.world = clock.map(GossipKvStore::world).orElse(world);
     this.gossip = gossip;
@@ -77,6 +86,9 @@ public final class Stores {
 
   /** Where a ring is kept. Connects to nothing yet. */
   public RingStore open(String ring, String key, KvStoreConfig kvstore) {
+    if (kvstore.used().contains(Store.ETCD)) {
+      keepInEtcd(ring, key, kvstore.etcd());
+    }
     return new RingStore(
         ring,
         key,
@@ -97,6 +109,9 @@ public final class Stores {
    * @param memory that it may take, in bytes
    */
   public <T> StoredMap<T> map(KvStoreConfig kvstore, StoredMap.ValueCodec<T> codec, long memory) {
+    if (kvstore.store() == Store.ETCD) {
+      keepInEtcd("", kvstore.prefix(), kvstore.etcd());
+    }
     Remote remote =
         kvstore.store() == Store.ETCD ? etcd("", kvstore.etcd()) : consul(kvstore.consul());
     return remote.store().map(kvstore.prefix(), codec, memory);
@@ -136,13 +151,23 @@ public final class Stores {
     return new MultiKvStore.Settings(multi.primary(), multi.mirrorEnabled(), multi.mirrorTimeout());
   }
 
+  private void keepInEtcd(String ring, String key, KvStoreConfig.Etcd options) {
+    Backend backend = etcd(ring, options).backend();
+    // Any key would show the revision. This one doesn't exist, and the daemon may read it.
+    guard(ring, options).keep(key, () -> backend.read(key + "/revision").thenApply(Stored::asOf));
+  }
+
+  private EtcdGuard guard(String ring, KvStoreConfig.Etcd options) {
+    return guarded.computeIfAbsent(options, same -> guards.apply(ring, options.endpoints()));
+  }
+
   /** {@code ring}: that needs it; empty for a map. */
   private Remote etcd(String ring, KvStoreConfig.Etcd options) {
     return remotes.computeIfAbsent(
         options,
         same -> {
           EtcdConfig config = StoreOptions.etcd(options);
-          Backend backend = EtcdStore.open(config, trusts.apply(ring));
+          Backend backend = EtcdStore.open(config, guard(ring, options).trust());
           credentials.watch(
               backend, options.passwordFile(), options::secret, config.password(), config.tls());
           return remote(

@@ -8,22 +8,21 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Decides which cluster of etcd is the store, by the ID in each answer. A member that has lost its
- * disk can return as a cluster of its own, and would grant the leader's lock a second time.
+ * Checks that each answer of etcd comes from the history that this daemon has used so far. A member
+ * that has lost its disk can return as a cluster of its own, even with the same cluster ID, and
+ * would grant the leader's lock a second time.
  *
  * <ul>
- *   <li><b>The first ID</b> is that of most endpoints that answer.
- *   <li><b>Answers with another ID are refused.</b>
- *   <li><b>A new ID</b>, as after a restore, is accepted when all endpoints that answer have it,
- *       and the old cluster has been silent for {@link #SILENCE}, here and at every peer. An
- *       operator can accept one at any time.
+ *   <li><b>The first ID</b> is that of the peers, or else that of most endpoints that answer.
+ *   <li><b>An answer shows another history</b> if it has another ID, or if it is linearizable and
+ *       has a lower revision than an answer that came before its request. It is refused until the
+ *       daemon {@linkplain #acceptSuccessor accepts} that history, or an operator does.
  *   <li><b>If the former cluster answers again</b>, here or at a peer, there are two stores. All
- *       answers are refused until it has been silent for as long again.
+ *       answers are refused until it has been silent for {@link #SILENCE}.
  * </ul>
  *
  * <p>An answer without an ID, as from a proxy, is always believed.
@@ -50,11 +49,21 @@ public final class ClusterTrust {
     public static final Ids UNKNOWN = new Ids(NONE, NONE);
   }
 
+  /**
+   * What the header of an answer says.
+   *
+   * @param revision 0 unless the answer is linearizable
+   */
+  public record Header(long cluster, long revision) {}
+
+  /** {@code isBehind}: its revision was lower than one that was known before the request. */
+  private record Sighting(Header header, boolean isBehind) {}
+
   private final LongSupplier nanoTime;
   private final long startedAt;
 
-  /** The cluster of each address that answers. */
-  private final SortedMap<String, Long> clusters = new TreeMap<>();
+  /** The latest answer of each address that answers. */
+  private final SortedMap<String, Sighting> sightings = new TreeMap<>();
 
   /** When each cluster last gave this daemon an answer that its majority had confirmed. */
   private final Map<Long, Long> confirmedHere = BoundedMap.lru(MAX_CLUSTERS);
@@ -63,11 +72,16 @@ public final class ClusterTrust {
   private final Map<Long, Long> confirmedAnywhere = BoundedMap.lru(MAX_CLUSTERS);
 
   private Ids ids;
+  private long revision; // the highest that the store is known to have reached
+  private int addresses = 1;
+  private boolean awaitsPeers;
+  private Optional<String> outdated = Optional.empty();
   private long acceptedAt; // earlier answers of the former cluster are no conflict
   private OptionalLong firstAnswerAt = OptionalLong.empty();
 
-  public ClusterTrust(Ids saved, LongSupplier nanoTime) {
+  public ClusterTrust(Ids saved, long revision, LongSupplier nanoTime) {
     this.ids = saved;
+    this.revision = revision;
     this.nanoTime = nanoTime;
     this.startedAt = nanoTime.getAsLong();
     this.acceptedAt = startedAt - SILENCE.toNanos();
@@ -75,7 +89,7 @@ public final class ClusterTrust {
 
   /** For a command, which saves nothing. */
   public ClusterTrust() {
-    this(Ids.UNKNOWN, System::nanoTime);
+    this(Ids.UNKNOWN, 0, System::nanoTime);
   }
 
   /** As {@code etcdctl} prints it. */
@@ -87,24 +101,54 @@ public final class ClusterTrust {
     return ids;
   }
 
-  /** {@code isConfirmed}: by a majority, as a linearizable read or a write is, but no renewal. */
-  public synchronized void onAnswer(String address, long cluster, boolean isConfirmed) {
-    if (cluster == NONE) {
-      clusters.remove(address);
+  /** A linearizable request that is sent from now on must show at least this revision. */
+  public synchronized long revision() {
+    return revision;
+  }
+
+  /** {@code knownBefore}: what {@link #revision} returned before the request was sent. */
+  public synchronized void onAnswer(String address, Header header, long knownBefore) {
+    if (header.cluster == NONE) {
+      sightings.remove(address);
       return;
     }
     long now = nanoTime.getAsLong();
-    clusters.put(address, cluster);
     firstAnswerAt = OptionalLong.of(firstAnswerAt.orElse(now));
-    if (isConfirmed) {
-      confirmedHere.put(cluster, now);
-      confirmedAnywhere.put(cluster, now);
+    if (header.revision == 0) {
+      Sighting last = sightings.get(address);
+      if (last == null || last.header.cluster != header.cluster) {
+        sightings.put(address, new Sighting(header, false));
+      }
+      return;
     }
+    // An earlier history may have been accepted since the request was sent.
+    boolean isBehind =
+        header.cluster == ids.own && header.revision < Math.min(knownBefore, revision);
+    sightings.put(address, new Sighting(header, isBehind));
+    if (!isBehind) {
+      confirmedHere.put(header.cluster, now);
+      confirmedAnywhere.put(header.cluster, now);
+      raiseRevision(header);
+    }
+  }
+
+  private void raiseRevision(Header seen) {
+    if (seen.cluster == ids.own) {
+      revision = Math.max(revision, seen.revision);
+    }
+  }
+
+  /** A peer has read this from its store. A daemon that has no history yet takes that one. */
+  public synchronized void onReadAtPeer(Header seen) {
+    if (ids.own == NONE) {
+      ids = new Ids(seen.cluster, NONE);
+    }
+    raiseRevision(seen);
   }
 
   /** The address has failed a probe, or no longer belongs to an endpoint. */
   public synchronized void onSilence(String address) {
-    clusters.remove(address);
+    sightings.remove(address);
   }
 
   /** A peer has had its last confirmed answer from a cluster this long ago. */
@@ -121,6 +165,15 @@ public final class ClusterTrust {
         .map(at -> Duration.ofNanos(nanoTime.getAsLong() - at));
   }
 
+  /** While this is set, the endpoints alone don't decide the first ID. */
+  public synchronized void awaitPeers(boolean waits) {
+    awaitsPeers = waits;
+  }
+
+  public synchronized boolean awaitsPeers() {
+    return awaitsPeers && ids.own == NONE;
+  }
+
   /**
    * Chooses the first ID, if there is none yet and enough is known.
    *
@@ -128,24 +181,38 @@ public final class ClusterTrust {
    * @param allTried whether each of them has answered or failed
    */
   public synchronized void chooseFirst(int addresses, boolean allTried) {
-    if (ids.own != NONE || firstAnswerAt.isEmpty()) {
+    this.addresses = addresses;
+    if (ids.own != NONE || firstAnswerAt.isEmpty() || awaitsPeers) {
       return;
     }
     boolean hasWaited = nanoTime.getAsLong() - firstAnswerAt.getAsLong() >= FIRST_CHOICE.toNanos();
-    int voters = allTried || hasWaited ? clusters.size() : addresses;
+    int voters = allTried || hasWaited ? sightings.size() : addresses;
     answersByCluster().entrySet().stream()
         .max(Comparator.comparingLong(Map.Entry::getValue))
         .filter(most -> 2 * most.getValue() > voters)
-        .ifPresent(most -> ids = new Ids(most.getKey(), NONE));
+        .ifPresent(most -> use(new Ids(most.getKey(), NONE)));
   }
 
   private Map<Long, Long> answersByCluster() {
-    return clusters.values().stream()
-        .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
+    return sightings.values().stream()
+        .collect(Collectors.groupingBy(it -> it.header.cluster, Collectors.counting()));
   }
 
-  /** Why an answer with this ID is refused; empty if it is believed. */
+  /** The ring has moved to another etcd, so no answer is believed until an operator decides. */
+  public synchronized void refuseAll(String why) {
+    outdated = Optional.of(why);
+  }
+
+  /** What {@link #refuseAll} was told. */
+  public synchronized Optional<String> outdated() {
+    return outdated;
+  }
+
+  /** Why an answer with this ID is refused; empty if the ID is no reason. */
   public synchronized Optional<String> refusal(long cluster) {
+    if (outdated.isPresent()) {
+      return outdated;
+    }
     if (isInConflict()) {
       return Optional.of(
           "its former cluster %s answers again, so there are two".formatted(text(ids.former)));
@@ -160,16 +227,33 @@ public final class ClusterTrust {
                 .formatted(text(cluster), text(ids.own)));
   }
 
-  /** Why no request may be sent to an address; empty if one may. */
+  /** Why the latest answer of an address is refused, and no request may be sent to it. */
   public synchronized Optional<String> refusalOf(String address) {
-    return refusal(clusters.getOrDefault(address, NONE));
+    Sighting last = sightings.getOrDefault(address, new Sighting(new Header(NONE, 0), false));
+    return last.isBehind
+        ? Optional.of("it answers with an older revision than the store has had")
+        : refusal(last.header.cluster);
   }
 
-  /** The addresses that answer with another ID than that of the store, and their IDs. */
-  public synchronized SortedMap<String, Long> strangers() {
-    SortedMap<String, Long> found = new TreeMap<>(clusters);
-    found.values().removeIf(cluster -> cluster == ids.own);
+  /** The addresses that show another history, and their latest answers. */
+  public synchronized SortedMap<String, Header> strangers() {
+    SortedMap<String, Header> found = new TreeMap<>();
+    sightings.forEach(
+        (address, last) -> {
+          if (last.isBehind || last.header.cluster != ids.own) {
+            found.put(address, last.header);
+          }
+        });
     return found;
+  }
+
+  /** Whether an endpoint still answers with the history that this daemon uses. */
+  public synchronized boolean hasOwnHistory() {
+    return strangers().size() < sightings.size();
+  }
+
+  public synchronized boolean allAnswer() {
+    return sightings.size() >= addresses;
   }
 
   /** Whether the former cluster has answered again. */
@@ -178,10 +262,10 @@ public final class ClusterTrust {
     return at != null && at - acceptedAt > 0 && nanoTime.getAsLong() - at < SILENCE.toNanos();
   }
 
-  /** The ID that all answering endpoints have, if it isn't that of the store. */
+  /** The ID that all answering endpoints have, if they all show another history. */
   public synchronized OptionalLong successor() {
-    return ids.own != NONE && answersByCluster().size() == 1 && !clusters.containsValue(ids.own)
-        ? OptionalLong.of(clusters.values().iterator().next())
+    return ids.own != NONE && answersByCluster().size() == 1 && !hasOwnHistory()
+        ? OptionalLong.of(answersByCluster().keySet().iterator().next())
         : OptionalLong.empty();
   }
 
@@ -194,11 +278,15 @@ public final class ClusterTrust {
         Math.min(now - startedAt, now - confirmedAnywhere.getOrDefault(ids.own, startedAt)));
   }
 
-  /** Must be called regularly while every peer says that the store is silent there. */
-  public synchronized void onPeersAgree() {
-    if (silence().compareTo(SILENCE) >= 0) {
-      successor().ifPresent(cluster -> use(new Ids(cluster, ids.own)));
-    }
+  /**
+   * Makes the history of the {@link #successor} the store's. Returns false if there is none.
+   *
+   * @param isMove the old cluster may keep running, so it isn't watched for a conflict
+   */
+  public synchronized boolean acceptSuccessor(boolean isMove) {
+    OptionalLong next = successor();
+    next.ifPresent(cluster -> use(new Ids(cluster, isMove ? NONE : otherThan(cluster))));
+    return next.isPresent();
   }
 
   /**
@@ -207,18 +295,30 @@ public final class ClusterTrust {
    * watched for a conflict.
    */
   public synchronized boolean accept(long cluster) {
-    if (!clusters.containsValue(cluster)) {
+    if (!answersByCluster().containsKey(cluster)) {
       return false;
     }
-    long other = cluster == ids.own ? ids.former : ids.own;
+    long other = otherThan(cluster);
     Long at = confirmedAnywhere.get(other);
     boolean isRunning = at != null && nanoTime.getAsLong() - at < RUNNING.toNanos();
     use(new Ids(cluster, isRunning ? NONE : other));
     return true;
   }
 
+  private long otherThan(long cluster) {
+    return cluster == ids.own ? ids.former : ids.own;
+  }
+
+  /** Takes the latest history among the endpoints that have the new ID. */
   private void use(Ids next) {
+    boolean keepsHistory = next.own == ids.own && hasOwnHistory();
     ids = next;
     acceptedAt = nanoTime.getAsLong();
+    outdated = Optional.empty();
+    if (!keepsHistory) {
+      revision = 0;
+      sightings.values().forEach(it -> raiseRevision(it.header));
+      sightings.replaceAll((address, last) -> new Sighting(last.header, false));
+    }
   }
 }

@@ -8,6 +8,9 @@ final class EtcdMutations {
   private static final String MAIN = "ring-daemon/src/main/java/io/ringdaemon/";
   private static final String CLIENT = MAIN + "store/etcd/client/";
   private static final String TRUST = MAIN + "store/etcd/ClusterTrust.java";
+  private static final String RULE = MAIN + "daemon/runtime/HistoryRule.java";
+  private static final String GUARD = MAIN + "daemon/runtime/EtcdGuard.java";
+  private static final String RULE_TEST = "daemon.runtime.HistoryRuleTest";
   private static final String TRUST_TEST = "store.etcd.ClusterTrustTest";
   private static final String CLUSTERS_TEST = "daemon.runtime.EtcdClustersTest";
 
@@ -39,15 +42,63 @@ final class EtcdMutations {
               TRUST_TEST),
           new Mutation(
               "etcd: a new ID is accepted at once",
-              TRUST,
-              "silence().compareTo(SILENCE) >= 0",
+              GUARD,
+              "trust.silence().compareTo(ClusterTrust.SILENCE) >= 0",
               "true",
+              CLUSTERS_TEST),
+          new Mutation(
+              "etcd: an endpoint with the old history is no reason to refuse",
+              RULE,
+              "now.endpoints == Endpoints.OLD_HISTORY",
+              "false",
+              RULE_TEST),
+          new Mutation(
+              "etcd: a move needs no word of the peers",
+              RULE,
+              "Endpoints.REPLACED && now.peers == Peers.AGREE",
+              "Endpoints.REPLACED",
+              RULE_TEST),
+          new Mutation(
+              "etcd: a peer that disagrees is ignored",
+              RULE,
+              "now.peers == Peers.DISAGREE",
+              "false",
+              RULE_TEST),
+          new Mutation(
+              "etcd: a restore needs no word of the peers",
+              RULE,
+              "Endpoints.ALL_BEHIND && now.peers == Peers.AGREE",
+              "Endpoints.ALL_BEHIND",
+              RULE_TEST),
+          new Mutation(
+              "etcd: a minority accepts the old ID",
+              RULE,
+              "hasWaited && reachesMost",
+              "hasWaited",
+              RULE_TEST),
+          new Mutation(
+              "etcd: another ID needs no silence",
+              RULE,
+              "now.isSilentEverywhere ?",
+              "true ?",
+              RULE_TEST),
+          new Mutation(
+              "etcd: an equal ID proves the history",
+              TRUST,
+              "new Sighting(header, isBehind)",
+              "new Sighting(header, false)",
               TRUST_TEST),
+          new Mutation(
+              "etcd: a lost peer has agreed",
+              GUARD,
+              ".filter(Report::hasDisagreed)",
+              ".filter(any -> false)",
+              CLUSTERS_TEST),
           new Mutation(
               "etcd: a renewal counts as a sign of life",
               TRUST,
-              "if (isConfirmed) {",
-              "{",
+              "if (header.revision == 0) {",
+              "confirmedAnywhere.put(header.cluster, now); if (header.revision == 0) {",
               TRUST_TEST),
           new Mutation(
               "etcd: a restart shortens the wait",
@@ -59,7 +110,7 @@ final class EtcdMutations {
               "etcd: a new ID is accepted while the endpoints differ",
               TRUST,
               "answersByCluster().size() == 1",
-              "!clusters.isEmpty()",
+              "!sightings.isEmpty()",
               TRUST_TEST),
           new Mutation(
               "etcd: the former cluster is no conflict",
@@ -76,7 +127,7 @@ final class EtcdMutations {
           new Mutation(
               "etcd: a mistyped ID is accepted",
               TRUST,
-              "!clusters.containsValue(cluster)",
+              "!answersByCluster().containsKey(cluster)",
               "false",
               TRUST_TEST),
           new Mutation(
@@ -87,26 +138,26 @@ final class EtcdMutations {
               TRUST_TEST),
           new Mutation(
               "etcd: a silent peer has agreed",
-              MAIN + "daemon/runtime/EtcdClusters.java",
-              "users.isEmpty() && silent.isEmpty()",
-              "users.isEmpty()",
+              GUARD,
+              "silent(others).isEmpty() &&",
+              "",
               CLUSTERS_TEST),
           new Mutation(
               "etcd: nobody asks about the former cluster",
-              MAIN + "daemon/runtime/EtcdClusters.java",
+              MAIN + "daemon/runtime/ClusterQuestions.java",
               "ids.former() != ClusterTrust.NONE",
               "false",
               CLUSTERS_TEST),
           new Mutation(
               "etcd: a peer's answer isn't noted",
               MAIN + "daemon/runtime/ClusterQuestions.java",
-              "it.onAnswerAtPeer(cluster, age)",
-              "it.ids()",
+              "if (millis >= 0) {",
+              "if (false) {",
               CLUSTERS_TEST),
           new Mutation(
               "etcd: saved peers aren't waited for",
-              MAIN + "daemon/runtime/ClusterQuestions.java",
-              "silenceOf(cluster).isEmpty() ?",
+              GUARD,
+              "trust.silenceOf(trust.ids().own()).isEmpty() ?",
               "false ?",
               CLUSTERS_TEST),
           new Mutation(
@@ -137,13 +188,13 @@ final class EtcdMutations {
               "etcd: a member with accounts is never identified",
               CLIENT + "EtcdMember.java",
               "new Identification(done).start(options);",
-              "done.accept(OptionalLong.of(ClusterTrust.NONE));",
+              "done.accept(Optional.of(NO_HEADER));",
               "store.etcd.client.EtcdEndpointsTest#aMemberOfAnotherClusterIsNamedAndGetsNoWrite"),
           new Mutation(
               "etcd: a watch stays at a member that hangs",
               CLIENT + "EtcdMembers.java",
-              "left <= 0 && hasChoice()",
-              "false",
+              "if (left > 0) {",
+              "if (left > 0 || hasChoice()) {",
               "store.etcd.client.EtcdMembersTest#aWatchOfAHangingMemberEndsAlthoughNoRequestIsSent"),
           new Mutation(
               "etcd: a renewal of another term extends the lock",

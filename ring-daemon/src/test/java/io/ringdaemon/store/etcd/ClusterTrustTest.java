@@ -2,6 +2,7 @@ package io.ringdaemon.store.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.store.etcd.ClusterTrust.Header;
 import io.ringdaemon.store.etcd.ClusterTrust.Ids;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -11,24 +12,27 @@ class ClusterTrustTest {
   private static final long NEW = 0xb;
 
   private long now;
-  private ClusterTrust trust = new ClusterTrust(new Ids(OLD, 0), () -> now);
+  private ClusterTrust trust = new ClusterTrust(new Ids(OLD, 0), 0, () -> now);
+
+  private void answer(String address, long cluster, long revision) {
+    trust.onAnswer(address, new Header(cluster, revision), trust.revision());
+  }
 
   private void pass(int seconds) {
     now += Duration.ofSeconds(seconds).toNanos();
-    trust.onPeersAgree();
   }
 
   @Test
   void theFirstIdIsThatOfMostEndpointsAlthoughAStrangerAnswersFirst() {
-    trust = new ClusterTrust(Ids.UNKNOWN, () -> now);
-    trust.onAnswer("stranger", NEW, true);
+    trust = new ClusterTrust(Ids.UNKNOWN, 0, () -> now);
+    answer("stranger", NEW, 10);
     trust.chooseFirst(3, false);
-    trust.onAnswer("one", OLD, true);
+    answer("one", OLD, 10);
     trust.chooseFirst(3, true);
     assertThat(trust.refusal(NEW)).isPresent();
     assertThat(trust.refusal(OLD)).isPresent();
 
-    trust.onAnswer("two", OLD, true);
+    answer("two", OLD, 10);
     trust.chooseFirst(3, false);
     assertThat(trust.refusal(OLD)).isEmpty();
     assertThat(trust.refusalOf("stranger")).isPresent();
@@ -37,8 +41,8 @@ class ClusterTrustTest {
 
   @Test
   void endpointsThatHangDelayTheFirstIdByASecond() {
-    trust = new ClusterTrust(Ids.UNKNOWN, () -> now);
-    trust.onAnswer("one", OLD, true);
+    trust = new ClusterTrust(Ids.UNKNOWN, 0, () -> now);
+    answer("one", OLD, 10);
     pass(1);
     trust.chooseFirst(3, false);
 
@@ -46,48 +50,71 @@ class ClusterTrustTest {
   }
 
   @Test
-  void aNewIdIsAcceptedAMinuteAfterTheLastConfirmedAnswerOfTheOldOne() {
-    pass(100);
-    trust.onAnswer("one", OLD, true);
-    pass(30);
-    trust.onAnswer("one", OLD, false); // a leader that hangs still renews leases
-    trust.onAnswer("one", NEW, true);
-    pass(29);
-    assertThat(trust.refusal(NEW)).isPresent();
+  void aLowerRevisionThanBeforeTheRequestIsAnotherHistory() {
+    long before = trust.revision();
+    answer("one", OLD, 100);
+    trust.onAnswer("slow", new Header(OLD, 99), before);
+    assertThat(trust.refusalOf("slow")).as("it was asked earlier").isEmpty();
 
-    pass(1);
-    assertThat(trust.ids()).isEqualTo(new Ids(NEW, OLD));
-    assertThat(trust.refusal(NEW)).isEmpty();
+    answer("empty", OLD, 1);
+    trust.onAnswer("empty", new Header(OLD, 0), trust.revision());
+    assertThat(trust.refusalOf("empty")).get().asString().contains("older revision");
+    assertThat(trust.strangers()).containsOnlyKeys("empty");
+    assertThat(trust.successor()).isEmpty();
+
+    answer("empty", OLD, 100);
+    assertThat(trust.refusalOf("empty")).as("it has been added again").isEmpty();
+  }
+
+  @Test
+  void anAcceptedRestoreTakesTheHighestRevisionOfTheEndpoints() {
+    answer("one", OLD, 100);
+    long before = trust.revision();
+    answer("one", OLD, 50);
+    answer("two", OLD, 1);
+    assertThat(trust.acceptSuccessor(false)).isTrue();
+    trust.onAnswer("one", new Header(OLD, 50), before);
+    answer("two", OLD, 1);
+
+    assertThat(trust.strangers()).containsOnlyKeys("two");
+    assertThat(trust.ids()).isEqualTo(new Ids(OLD, 0));
+  }
+
+  @Test
+  void theSilenceCountsFromTheLastConfirmedAnswerOfTheOldCluster() {
+    pass(100);
+    answer("one", OLD, 10);
+    pass(30);
+    trust.onAnswer("one", new Header(OLD, 0), 10); // a leader that hangs still renews leases
+    assertThat(trust.silence()).hasSeconds(30);
   }
 
   @Test
   void aRestartDoesNotShortenTheWait() {
-    trust.onAnswer("one", NEW, true);
+    answer("one", NEW, 10);
     trust.onAnswerAtPeer(OLD, Duration.ofHours(1));
     pass(59);
-
+    assertThat(trust.silence()).hasSeconds(59);
     assertThat(trust.refusal(NEW)).isPresent();
     assertThat(trust.silenceOf(OLD)).as("what it tells its peers").isEmpty();
   }
 
   @Test
   void noNewIdIsAcceptedWhileTheEndpointsDiffer() {
-    trust.onAnswer("one", NEW, true);
-    trust.onAnswer("two", 0xc, true);
-    pass(600);
-    assertThat(trust.ids().own()).isEqualTo(OLD);
-
+    answer("one", NEW, 10);
+    answer("two", 0xc, 10);
+    assertThat(trust.acceptSuccessor(false)).isFalse();
     trust.onSilence("two");
-    pass(1);
-    assertThat(trust.ids().own()).isEqualTo(NEW);
+    assertThat(trust.acceptSuccessor(false)).isTrue();
+    assertThat(trust.ids()).isEqualTo(new Ids(NEW, OLD));
   }
 
   @Test
   void nothingIsBelievedForAMinuteAfterTheFormerClusterHasAnswered() {
-    trust.onAnswer("one", NEW, true);
-    pass(60);
+    answer("one", NEW, 10);
+    trust.acceptSuccessor(false);
     pass(600);
-    trust.onAnswer("two", OLD, true);
+    answer("two", OLD, 10);
     pass(59);
     assertThat(trust.refusal(NEW)).get().asString().contains("former cluster a answers again");
     assertThat(trust.refusal(OLD)).isPresent();
@@ -98,9 +125,9 @@ class ClusterTrustTest {
 
   @Test
   void anOperatorSkipsTheWaitButTheOldClusterIsStillWatched() {
-    trust.onAnswer("one", OLD, true);
+    answer("one", OLD, 10);
     pass(20);
-    trust.onAnswer("one", NEW, true);
+    answer("one", NEW, 10);
     assertThat(trust.accept(0xc)).as("mistyped").isFalse();
     assertThat(trust.accept(NEW)).isTrue();
     assertThat(trust.refusal(NEW)).isEmpty();
@@ -117,7 +144,7 @@ class ClusterTrustTest {
 
   @Test
   void aProxyThatGivesNoIdIsBelieved() {
-    trust.onAnswer("proxy", ClusterTrust.NONE, true);
+    answer("proxy", ClusterTrust.NONE, 10);
 
     assertThat(trust.refusalOf("proxy")).isEmpty();
     assertThat(trust.strangers()).isEmpty();

@@ -29,6 +29,7 @@ public final class EtcdServer extends RealServer {
   private final List<String> options;
   private final String scheme;
   private String name = "t";
+  private String upstream = ""; // of a proxy
   private String cluster = "t=" + peer();
 
   private EtcdServer(Path folder, String scheme, List<String> options) {
@@ -97,7 +98,21 @@ public final class EtcdServer extends RealServer {
 
   @Override
   public void snapshot(Path file) throws IOException, InterruptedException {
-    etcdctl("snapshot", "save", file.toString());
+    snapshot(file, "");
+  }
+
+  /** The password of {@code user} is its name. Empty: etcd has no users. */
+  public void snapshot(Path file, String user) throws IOException, InterruptedException {
+    etcdctl(
+        "snapshot", "save", file.toString(), "--user=" + (user.isEmpty() ? "" : user + ":" + user));
+  }
+
+  /** Starts etcd's grpc-proxy before this server. */
+  public EtcdServer startProxy(Path folder) throws IOException {
+    EtcdServer proxy = new EtcdServer(folder, "http", List.of());
+    proxy.upstream = endpoint();
+    proxy.start();
+    return proxy;
   }
 
   @Override
@@ -140,6 +155,15 @@ public final class EtcdServer extends RealServer {
 
   @Override
   protected List<String> command() {
+    if (!upstream.isEmpty()) {
+      return List.of(
+          program("etcd").orElseThrow(),
+          "grpc-proxy",
+          "start",
+          "--endpoints=" + upstream,
+          "--listen-addr=" + endpoint(),
+          "--data-dir=" + data());
+    }
     String client = scheme + "://" + endpoint();
     String peer = peer();
     List<String> command =

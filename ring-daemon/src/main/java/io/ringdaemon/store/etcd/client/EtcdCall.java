@@ -2,10 +2,10 @@ package io.ringdaemon.store.etcd.client;
 
 import com.google.protobuf.Message;
 import io.etcd.jetcd.api.AuthenticateRequest;
+import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
-import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
@@ -16,6 +16,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.ringdaemon.store.etcd.ClusterTrust.Header;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One request to etcd. While it has no answer, {@link EtcdMembers} checks the member. If another
  * member is chosen and the request can be repeated without harm, it is sent there too, and the
- * first answer counts. A write of a key is sent only once. An answer from another cluster is a
+ * first answer counts. A write of a key is sent only once. An answer from another history is a
  * failure.
  *
  * <p><b>Threading:</b> called from any thread; state is confined to the thread of {@link
@@ -119,11 +120,14 @@ final class EtcdCall<Q, A> extends ClientCall<Q, A> {
     return Status.UNAVAILABLE.withDescription(text).withCause(new IllegalStateException(text));
   }
 
-  /** Every answer of etcd has a header. */
-  private static long clusterOf(Object answer) {
+  /** Every answer of etcd has a header. Only reads and writes of keys are linearizable. */
+  private Header headerOf(Object answer) {
     Message message = (Message) answer;
-    Object header = message.getField(message.getDescriptorForType().findFieldByName("header"));
-    return ((ResponseHeader) header).getClusterId();
+    var header =
+        (ResponseHeader) message.getField(message.getDescriptorForType().findFieldByName("header"));
+    return KVGrpc.SERVICE_NAME.equals(method.getServiceName())
+        ? EtcdMember.linearizable(header)
+        : new Header(header.getClusterId(), 0);
   }
 
   /**
@@ -158,6 +162,7 @@ final class EtcdCall<Q, A> extends ClientCall<Q, A> {
       timer.cancel(false);
     }
     open.forEach(other -> other.call.cancel("the request has ended", null));
+    open.clear();
     if (answer != null) {
       listener.onHeaders(new Metadata());
       listener.onMessage(answer);
@@ -168,6 +173,7 @@ final class EtcdCall<Q, A> extends ClientCall<Q, A> {
   private final class Attempt extends Listener<A> {
     private final EtcdMember member;
     private final ClientCall<Q, A> call;
+    private final long knownBefore = members.revision();
     private @Nullable A answer;
 
     private Attempt(EtcdMember member, Q request) {
@@ -180,11 +186,17 @@ final class EtcdCall<Q, A> extends ClientCall<Q, A> {
     @Override
     public void onMessage(A message) {
       answer = message;
+      if (method.getType() != MethodDescriptor.MethodType.UNARY && open.contains(this)) {
+        call.halfClose();
+        onClose(Status.OK, new Metadata());
+      }
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      open.remove(this);
+      if (!open.remove(this)) {
+        return;
+      }
       Status judged = status.isOk() && answer != null ? judge(answer) : status;
       if (judged.getCode() == Status.Code.UNAVAILABLE) {
         members.doubt();
@@ -196,9 +208,9 @@ final class EtcdCall<Q, A> extends ClientCall<Q, A> {
     }
 
     private Status judge(A received) {
-      boolean isConfirmed = !(received instanceof LeaseKeepAliveResponse);
+
       return members
-          .onAnswer(member, clusterOf(received), isConfirmed)
+          .onAnswer(member, headerOf(received), knownBefore)
           .map(why -> refused(member, why))
           .orElse(Status.OK);
     }

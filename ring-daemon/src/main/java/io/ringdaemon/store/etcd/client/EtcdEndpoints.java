@@ -108,10 +108,13 @@ final class EtcdEndpoints {
   /** Reads the certificates again, and replaces all connections. Any thread; blocks. */
   void reconnect() {
     tls = EtcdClient.tls(config);
-    thread.execute(
-        () ->
-            members.forEach(
-                it -> it.replaceChannel(EtcdClient.channel(config, tls, it.address()))));
+    thread.execute(() -> members.forEach(this::replaceConnection));
+  }
+
+  void replaceConnection(EtcdMember member) {
+    if (!closed) {
+      member.replaceChannel(EtcdClient.channel(config, tls, member.address()));
+    }
   }
 
   /** Fails all calls. Any thread. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
@@ -16,8 +17,9 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.ringdaemon.store.etcd.ClusterTrust;
+import io.ringdaemon.store.etcd.ClusterTrust.Header;
 import java.time.Duration;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EtcdMember {
   private static final Duration RECONNECT = Duration.ofSeconds(1);
+  private static final Header NO_HEADER = new Header(ClusterTrust.NONE, 0);
   private static final ByteString PROBED_KEY = ByteString.copyFromUtf8("ring-daemon/leader/");
 
   /** A probe has no credentials. etcd checks them only after a majority has confirmed the read. */
@@ -40,7 +43,7 @@ final class EtcdMember {
   private final EtcdAddress address;
   private volatile ManagedChannel channel;
   private boolean probing;
-  private boolean hasAnswered;
+  private volatile boolean hasAnswered;
   private long reconnectedAt = System.nanoTime();
 
   EtcdMember(EtcdAddress address, ManagedChannel channel) {
@@ -53,10 +56,23 @@ final class EtcdMember {
   }
 
   void onAnswer() {
-    hasAnswered = true;
+    if (!hasAnswered) {
+      hasAnswered = true;
+      ManagedChannel answering = channel;
+      answering.notifyWhenStateChanged(ConnectivityState.READY, () -> onDisconnected(answering));
+    }
   }
 
-  /** Until then its cluster is unknown, and a write could change another one. */
+  /** Any thread. */
+  private void onDisconnected(ManagedChannel lost) {
+    if (lost.equals(channel)) {
+      hasAnswered = false;
+    }
+  }
+
+  /**
+   * On this connection. Until then its history is unknown, and a write could change another one.
+   */
   boolean hasAnswered() {
     return hasAnswered;
   }
@@ -69,7 +85,10 @@ final class EtcdMember {
     return channel.newCall(method, options);
   }
 
-  /** Starts a call with one request and one answer. */
+  /**
+   * Starts a call with one request and one answer. The caller ends a stream after the answer,
+   * because etcd's grpc-proxy cancels a stream that is closed earlier.
+   */
   <Q, A> ClientCall<Q, A> send(
       MethodDescriptor<Q, A> method,
       CallOptions options,
@@ -85,7 +104,9 @@ final class EtcdMember {
     call.start(listener, headers);
     call.request(2); // the second lets the end of the call through
     call.sendMessage(request);
-    call.halfClose();
+    if (method.getType() == MethodDescriptor.MethodType.UNARY) {
+      call.halfClose();
+    }
     return call;
   }
 
@@ -93,17 +114,20 @@ final class EtcdMember {
    * Sends a linearizable read, which a member that is cut off from the others fails too. Does
    * nothing while another probe is under way.
    *
-   * @param result gets the ID of the member's cluster; empty if it has failed
+   * @param result gets the header of the answer; empty if it has failed
    */
-  void probe(CallOptions options, Consumer<OptionalLong> result) {
+  void probe(CallOptions options, Consumer<Optional<Header>> result) {
     if (probing) {
       return;
     }
     probing = true;
-    Consumer<OptionalLong> done =
-        cluster -> {
-          probing = false;
-          result.accept(cluster);
+    ManagedChannel probed = channel;
+    Consumer<Optional<Header>> done =
+        header -> {
+          if (probed.equals(channel)) {
+            probing = false;
+            result.accept(header);
+          }
         };
     send(
         KVGrpc.getRangeMethod(),
@@ -111,11 +135,11 @@ final class EtcdMember {
         new Metadata(),
         RangeRequest.newBuilder().setKey(PROBED_KEY).setCountOnly(true).build(),
         new ClientCall.Listener<RangeResponse>() {
-          private long cluster;
+          private Header header = NO_HEADER;
 
           @Override
           public void onMessage(RangeResponse answer) {
-            cluster = answer.getHeader().getClusterId();
+            header = linearizable(answer.getHeader());
           }
 
           @Override
@@ -123,19 +147,26 @@ final class EtcdMember {
             if (REFUSALS.contains(status.getCode())) {
               new Identification(done).start(options);
             } else {
-              done.accept(status.isOk() ? OptionalLong.of(cluster) : OptionalLong.empty());
+              done.accept(status.isOk() ? Optional.of(header) : Optional.empty());
             }
           }
         });
   }
 
-  /** A refused read has no ID, but etcd refuses a watch with a message that has one. */
-  private final class Identification extends ClientCall.Listener<WatchResponse> {
-    private final Consumer<OptionalLong> result;
-    private @Nullable ClientCall<WatchRequest, WatchResponse> call;
-    private long cluster = ClusterTrust.NONE;
+  static Header linearizable(ResponseHeader header) {
+    return new Header(header.getClusterId(), header.getRevision());
+  }
 
-    private Identification(Consumer<OptionalLong> result) {
+  /**
+   * A refused read has no header, but etcd refuses a watch with a message that has one. The member
+   * has caught up for the read, so that header has a current revision.
+   */
+  private final class Identification extends ClientCall.Listener<WatchResponse> {
+    private final Consumer<Optional<Header>> result;
+    private @Nullable ClientCall<WatchRequest, WatchResponse> call;
+    private Header header = NO_HEADER;
+
+    private Identification(Consumer<Optional<Header>> result) {
       this.result = result;
     }
 
@@ -147,15 +178,15 @@ final class EtcdMember {
 
     @Override
     public void onMessage(WatchResponse answer) {
-      cluster = answer.getHeader().getClusterId();
+      header = linearizable(answer.getHeader());
       if (call != null) {
-        call.cancel("only the ID was needed", null);
+        call.cancel("only the header was needed", null);
       }
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      result.accept(OptionalLong.of(cluster));
+      result.accept(Optional.of(header));
     }
   }
 
@@ -163,6 +194,8 @@ final class EtcdMember {
   void replaceChannel(ManagedChannel next) {
     ManagedChannel old = channel;
     channel = next;
+    probing = false;
+    hasAnswered = false;
     old.shutdown();
   }
 

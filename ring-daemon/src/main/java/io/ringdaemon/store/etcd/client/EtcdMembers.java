@@ -7,6 +7,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
 import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.store.etcd.ClusterTrust;
+import io.ringdaemon.store.etcd.ClusterTrust.Header;
 import io.ringdaemon.store.etcd.EtcdConfig;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends all of jetcd's calls to one member of etcd, and moves on when that member stops answering
- * or belongs to another cluster. (By itself, jetcd uses the members in turn, and a member that
- * hangs keeps its turn for 30 s.)
+ * or shows another history. (By itself, jetcd uses the members in turn, and a member that hangs
+ * keeps its turn for 30 s.)
  *
  * <pre>
  *   SETTLED ──a request is slow or refused, the connection broke, or 2 s of silence──▶ SEARCHING: probe the member
@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>New requests wait during a search, so that no write is sent to a member that is in doubt. All
- * members are also probed regularly, so that {@link ClusterTrust} knows the cluster of each.
+ * members are also probed regularly, so that {@link ClusterTrust} knows the history of each.
+ *
+ * <p>One address may stand for several members, as that of a balancer does. So a connection that
+ * has brought no usable answer for some seconds is replaced.
  *
  * <p><b>Threading:</b> state is confined to a thread of its own; {@link #interceptCall}, {@link
  * #address}, {@link #onMove} and {@link #close} from any thread. <b>Bounds:</b> one connection and
@@ -53,6 +56,9 @@ final class EtcdMembers implements ClientInterceptor {
   /** A watch can't tell a member that hangs from a key that doesn't change. */
   private static final Duration MAX_SILENCE = Duration.ofSeconds(2);
 
+  /** After this time without a usable answer, a new connection may reach another member. */
+  private static final Duration NEW_CONNECTION = Duration.ofSeconds(4);
+
   private static final Duration SURVEY = Duration.ofSeconds(10);
   private static final Duration TIME_TO_CLOSE = Duration.ofSeconds(1);
 
@@ -61,6 +67,7 @@ final class EtcdMembers implements ClientInterceptor {
     private final long began = System.nanoTime();
     private final Map<EtcdMember, Boolean> answered = new HashMap<>();
     private final List<Consumer<EtcdMember>> waiting = new ArrayList<>();
+    private boolean isFirst; // it began before the daemon had a history
   }
 
   private final Duration requestTimeout;
@@ -74,6 +81,7 @@ final class EtcdMembers implements ClientInterceptor {
   private volatile EtcdMember current;
   private @Nullable Search search;
   private long answeredAt;
+  private long connectedAt; // when the connection in use was last chosen or replaced
   private boolean hasAnswerWithoutId; // as from a proxy; then no cluster is ever chosen
 
   /** Whether a request was sent. Until then, no connection is opened. */
@@ -140,6 +148,7 @@ final class EtcdMembers implements ClientInterceptor {
     if (!used) {
       used = true;
       answeredAt = System.nanoTime();
+      connectedAt = answeredAt;
       survey();
       checkSilence();
     }
@@ -166,16 +175,22 @@ final class EtcdMembers implements ClientInterceptor {
     return trust.refusalOf(member.address().toString());
   }
 
+  /** See {@link ClusterTrust#revision}. */
+  long revision() {
+    return trust.revision();
+  }
+
   /** Returns why the answer is refused; empty if it is believed. See {@link ClusterTrust}. */
-  Optional<String> onAnswer(EtcdMember member, long cluster, boolean isConfirmed) {
-    if (endpoints.members().contains(member)) {
-      trust.onAnswer(member.address().toString(), cluster, isConfirmed);
+  Optional<String> onAnswer(EtcdMember member, Header header, long knownBefore) {
+    if (!endpoints.members().contains(member)) {
+      return Optional.of("its name no longer stands for that address");
     }
+    trust.onAnswer(member.address().toString(), header, knownBefore);
     member.onAnswer();
-    hasAnswerWithoutId |= cluster == ClusterTrust.NONE;
+    hasAnswerWithoutId |= header.cluster() == ClusterTrust.NONE;
     chooseFirstCluster(false);
-    Optional<String> refusal = trust.refusal(cluster);
-    if (refusal.isEmpty() && isConfirmed && member == current) {
+    Optional<String> refusal = refusalOf(member);
+    if (refusal.isEmpty() && header.revision() > 0 && member == current) {
       answeredAt = System.nanoTime();
     }
     return refusal;
@@ -202,9 +217,17 @@ final class EtcdMembers implements ClientInterceptor {
   private void checkSilence() {
     long left = answeredAt + MAX_SILENCE.toNanos() - System.nanoTime();
     var unused = after(left > 0 ? Duration.ofNanos(left) : MAX_SILENCE, this::checkSilence);
-    if (left <= 0 && hasChoice()) {
-      doubt();
+    if (left > 0) {
+      return;
     }
+    long now = System.nanoTime();
+    if (Math.min(now - answeredAt, now - connectedAt) >= NEW_CONNECTION.toNanos()) {
+      connectedAt = now;
+      endpoints.replaceConnection(current);
+      moveListeners.forEach(Runnable::run);
+    }
+    doubt();
+    probe(current);
   }
 
   /** Checks that the member in use answers, and looks for another one if it doesn't. */
@@ -218,6 +241,7 @@ final class EtcdMembers implements ClientInterceptor {
             || refusalOf(current).isPresent()
             || !current.hasAnswered())) {
       Search started = new Search();
+      started.isFirst = awaitsFirstChoice();
       search = started;
       probe(current);
       var unused = after(PATIENCE, () -> probeAllDuring(started));
@@ -235,19 +259,22 @@ final class EtcdMembers implements ClientInterceptor {
 
   private void probe(EtcdMember member) {
     if (!endpoints.awaitsLookup(member)) {
-      member.probe(withDeadline(CallOptions.DEFAULT, requestTimeout), it -> onProbed(member, it));
+      long knownBefore = trust.revision();
+      member.probe(
+          withDeadline(CallOptions.DEFAULT, requestTimeout),
+          it -> onProbed(member, it, knownBefore));
     }
   }
 
-  private void onProbed(EtcdMember member, OptionalLong cluster) {
-    if (cluster.isEmpty()) {
+  private void onProbed(EtcdMember member, Optional<Header> header, long knownBefore) {
+    if (header.isEmpty()) {
       trust.onSilence(member.address().toString());
     }
-    if (cluster.isEmpty() || onAnswer(member, cluster.getAsLong(), true).isPresent()) {
+    if (header.isEmpty() || onAnswer(member, header.get(), knownBefore).isPresent()) {
       endpoints.lookUp(member);
     }
     if (search != null) {
-      search.answered.put(member, cluster.isPresent());
+      search.answered.put(member, header.isPresent());
       conclude();
     }
     if (member == current) {
@@ -290,13 +317,20 @@ final class EtcdMembers implements ClientInterceptor {
     }
     boolean allTried = open.answered.keySet().containsAll(endpoints.members());
     chooseFirstCluster(allTried);
+    if (open.isFirst && !awaitsFirstChoice()) {
+      // Only an answer to a request that follows the choice can show that a member is behind.
+      open.isFirst = false;
+      open.answered.clear();
+      probe(current);
+      return;
+    }
     long age = System.nanoTime() - open.began;
     boolean mayMove = open.answered.containsKey(current) || age >= PATIENCE.toNanos();
     Optional<EtcdMember> found =
         Stream.concat(Stream.of(current), endpoints.members().stream().filter(any -> mayMove))
             .filter(it -> open.answered.getOrDefault(it, false) && refusalOf(it).isEmpty())
             .findFirst();
-    if (found.isPresent() || allTried || age > requestTimeout.toNanos()) {
+    if (found.isPresent() || (allTried && !trust.awaitsPeers()) || age > requestTimeout.toNanos()) {
       search = null;
       answeredAt = found.isPresent() ? System.nanoTime() : answeredAt;
       found.ifPresent(this::use); // otherwise the requests fail at the same member, with the cause
@@ -310,6 +344,7 @@ final class EtcdMembers implements ClientInterceptor {
         LOG.log(Level.INFO, "etcd member from={0} to={1}", current.address(), member.address());
       }
       current = member;
+      connectedAt = System.nanoTime();
       moveListeners.forEach(Runnable::run);
     }
   }

@@ -2,8 +2,10 @@ package io.ringdaemon.store.etcd.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.etcd.jetcd.Lease;
 import io.ringdaemon.daemon.TwoAddresses;
 import io.ringdaemon.store.RealClient;
+import io.ringdaemon.store.Stored;
 import io.ringdaemon.store.TestCertificate;
 import io.ringdaemon.store.Tls;
 import io.ringdaemon.store.etcd.ClusterTrust;
@@ -81,7 +83,7 @@ class EtcdEndpointsTest {
 
   @Test
   void theOnlyEndpointIsRefusedUntilItsIdIsAccepted() throws Exception {
-    var trust = new ClusterTrust(new ClusterTrust.Ids(0xa, 0), System::nanoTime);
+    var trust = new ClusterTrust(new ClusterTrust.Ids(0xa, 0), 0, System::nanoTime);
     try (EtcdServer stranger = etcd("stranger", "");
         var backend = new EtcdBackend(config("", Optional.empty(), stranger.endpoint()), trust)) {
       assertThat(failureOfWrite(backend))
@@ -108,6 +110,43 @@ class EtcdEndpointsTest {
             assertThat(backend.read("key")).failsWithin(LIMIT);
             return trust.successor().isPresent();
           });
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "root"})
+  void aMemberThatReturnsEmptyWithTheSameIdGetsNoWrite(String user) throws Exception {
+    var trust = new ClusterTrust();
+    try (EtcdServer etcd = etcd("store", user);
+        var backend = new EtcdBackend(config(user, Optional.empty(), etcd.endpoint()), trust)) {
+      etcd.snapshot(folder.resolve("snapshot"), user);
+      assertThat(failureOfWrite(backend)).isEmpty();
+      etcd.restore(folder.resolve("snapshot"));
+
+      RealClient.until("it is refused", () -> failureOfWrite(backend).contains("older revision"));
+      assertThat(trust.successor()).hasValue(trust.ids().own());
+      assertThat(trust.acceptSuccessor(false)).isTrue();
+      assertThat(backend.list("").toCompletableFuture().join()).isEmpty();
+    }
+  }
+
+  @Test
+  void aLeaseIsRenewedThroughTheProxyOfEtcd() throws Exception {
+    try (EtcdServer etcd = etcd("store", "");
+        EtcdServer proxy = etcd.startProxy(Files.createDirectory(folder.resolve("proxy")));
+        var backend =
+            new EtcdBackend(config("", Optional.empty(), proxy.endpoint()), new ClusterTrust())) {
+      Lease leases = backend.client().getLeaseClient();
+      long lease = leases.grant(600).join().getID();
+      for (int renewal = 0; renewal < 3; renewal++) {
+        assertThat(leases.keepAliveOnce(lease).join().getTTL()).isPositive();
+      }
+
+      for (byte value = 0; value < 3; value++) {
+        etcd.put("key", new byte[] {value});
+        Stored read = backend.read("key").toCompletableFuture().join();
+        assertThat(read.revision()).as("no read comes from the proxy's cache").isEqualTo(value + 2);
+      }
     }
   }
 

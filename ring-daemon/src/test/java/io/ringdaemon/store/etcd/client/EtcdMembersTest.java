@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.etcd.jetcd.Lease;
 import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.Stored;
+import io.ringdaemon.store.TcpProxy;
 import io.ringdaemon.store.etcd.ClusterTrust;
 import io.ringdaemon.store.etcd.EtcdConfig;
 import io.ringdaemon.store.etcd.EtcdServer;
@@ -93,20 +94,7 @@ class EtcdMembersTest {
   @Test
   void aWatchOfAHangingMemberEndsAlthoughNoRequestIsSent() throws Exception {
     try (EtcdBackend backend = backend()) {
-      long asOf = backend.read("quiet").toCompletableFuture().join().asOf();
-      CompletableFuture<Throwable> ended = new CompletableFuture<>();
-      backend.follow(
-          "quiet",
-          asOf,
-          new Backend.Follower<>() {
-            @Override
-            public void changed(Stored state) {}
-
-            @Override
-            public void failed(Throwable failure) {
-              ended.complete(failure);
-            }
-          });
+      CompletableFuture<Throwable> ended = watch(backend);
       EtcdServer frozen = freezeMemberOf(backend);
       try {
         assertThat(ended).succeedsWithin(LONG);
@@ -114,5 +102,51 @@ class EtcdMembersTest {
         frozen.resume();
       }
     }
+  }
+
+  @Test
+  void behindABalancerANewConnectionLeavesAHangingMember() throws Exception {
+    EtcdServer first = MEMBERS.get(0);
+    first.stopLeading(MEMBERS);
+    try (TcpProxy balancer = new TcpProxy(first.port());
+        var backend =
+            new EtcdBackend(
+                new EtcdConfig(
+                    List.of("127.0.0.1:" + balancer.port()),
+                    NEVER,
+                    NEVER,
+                    "",
+                    "",
+                    Optional.empty()),
+                new ClusterTrust())) {
+      CompletableFuture<Throwable> ended = watch(backend);
+      first.pause();
+      balancer.redirect(MEMBERS.get(1).port());
+      try {
+        assertThat(ended).succeedsWithin(LONG);
+        assertThat(backend.write("balanced", new byte[1], 0)).succeedsWithin(LONG);
+      } finally {
+        first.resume();
+      }
+    }
+  }
+
+  /** Completes when the watch of a key that never changes has ended. */
+  private static CompletableFuture<Throwable> watch(EtcdBackend backend) {
+    long asOf = backend.read("quiet").toCompletableFuture().join().asOf();
+    CompletableFuture<Throwable> ended = new CompletableFuture<>();
+    backend.follow(
+        "quiet",
+        asOf,
+        new Backend.Follower<>() {
+          @Override
+          public void changed(Stored state) {}
+
+          @Override
+          public void failed(Throwable failure) {
+            ended.complete(failure);
+          }
+        });
+    return ended;
   }
 }
