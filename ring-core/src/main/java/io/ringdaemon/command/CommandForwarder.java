@@ -236,7 +236,12 @@ public final class CommandForwarder<C extends Command, T>
 
   private void execute(Directive<C, T> directive) {
     if (directive instanceof Directive.Send<C, T> send) {
-      courier.send(send.to(), topic, codec.encode(sendable(send)));
+      byte[] message = codec.encode(sendable(send));
+      if (send.message() instanceof CommandMessage.Ask) {
+        courier.request(send.to(), topic, message);
+      } else {
+        courier.send(send.to(), topic, message);
+      }
     } else if (directive instanceof Directive.Execute<C, T> execute) {
       execute(execute.request());
     } else if (directive instanceof Directive.ApplyForLeader<C, T> apply) {

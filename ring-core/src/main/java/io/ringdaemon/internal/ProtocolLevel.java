@@ -51,7 +51,7 @@ public enum ProtocolLevel {
    * settings and can be paused, and a candidate can be promoted.
    */
   JOB_ENTRIES_AND_POOL_SETTINGS(16),
-  /** A host that can't call its peers is down. */
+  /** A host that can't call its peers is down. Daemons keep the hosts' maintenance. */
   BLOCKED_CALLS(17);
 
   private final long number;

@@ -22,6 +22,11 @@ public interface Courier {
   /** Sends a message. It is dropped and counted if the node is unknown or unreachable. */
   void send(NodeLife to, String topic, byte[] message);
 
+  /** Sends a request. If no message of this topic comes back soon, the path may be tested. */
+  default void request(NodeLife to, String topic, byte[] message) {
+    send(to, topic, message);
+  }
+
   /**
    * Whether a very large message is on its way to this node, so that another one would be dropped.
    */

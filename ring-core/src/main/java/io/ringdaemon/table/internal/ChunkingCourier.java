@@ -60,6 +60,16 @@ public final class ChunkingCourier implements Courier {
     return sending.containsKey(new Route(to, topic));
   }
 
+  /** A large message takes long on any path. */
+  @Override
+  public void request(NodeLife to, String topic, byte[] message) {
+    if (message.length <= MAX_FRAME) {
+      courier.request(to, topic, message);
+    } else {
+      send(to, topic, message);
+    }
+  }
+
   @Override
   public void send(NodeLife to, String topic, byte[] message) {
     if (message.length <= MAX_FRAME) {

@@ -117,6 +117,9 @@ public interface Mesh {
   /** Makes {@link #send} use a new connection to the peer, because the old one may be broken. */
   default void reconnect(NodeLife peer) {}
 
+  /** A request to the peer has got no answer, so the path to it may be broken. On the loop. */
+  default void testPath(NodeLife peer) {}
+
   /**
    * Asks a peer directly whether it is alive. Completes with true if it answered within {@code
    * timeout}, and with false if it refused, didn't answer, or is unknown.

@@ -9,6 +9,9 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.World;
 import io.ringdaemon.time.internal.LoopLateness;
 import io.ringdaemon.time.internal.WorkQueue;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -19,6 +22,17 @@ import java.util.function.BiConsumer;
  * the loop, without the mesh. Messages that can't be delivered are dropped and counted.
  */
 final class MeshCourier implements Courier {
+  /** A request that has had no answer for this long makes the mesh test its path. */
+  private static final Duration ANSWER_TIME = Duration.ofMillis(700);
+
+  private record Route(NodeLife node, String topic) {}
+
+  /**
+   * When the oldest unanswered request was sent. An entry lasts for {@link #ANSWER_TIME} at most.
+   */
+  private final Map<Route, Long> unanswered = new LinkedHashMap<>();
+
+  private boolean checkIsPlanned;
   private final World world;
   private final LoopLateness lateness;
   private final Mesh mesh;
@@ -73,6 +87,38 @@ final class MeshCourier implements Courier {
   }
 
   @Override
+  public void request(NodeLife to, String topic, byte[] message) {
+    send(to, topic, message);
+    unanswered.putIfAbsent(new Route(to, topic), world.nanoTime());
+    planCheck();
+  }
+
+  /** One timer for all, because most requests are answered within a millisecond. */
+  private void planCheck() {
+    if (!checkIsPlanned && !unanswered.isEmpty()) {
+      checkIsPlanned = true;
+      long waited = world.nanoTime() - unanswered.values().iterator().next();
+      world
+          .loop()
+          .after(
+              ANSWER_TIME.minusNanos(Math.min(waited, ANSWER_TIME.toNanos())), this::checkAnswers);
+    }
+  }
+
+  private void checkAnswers() {
+    checkIsPlanned = false;
+    long now = world.nanoTime();
+    List<Route> late =
+        unanswered.entrySet().stream()
+            .takeWhile(it -> now - it.getValue() >= ANSWER_TIME.toNanos())
+            .map(Map.Entry::getKey)
+            .toList();
+    late.forEach(unanswered::remove);
+    planCheck();
+    late.forEach(it -> mesh.testPath(it.node));
+  }
+
+  @Override
   public void receive(String topic, Receiver receiver) {
     assert world.loop().inside() : "outside the loop";
     if (receivers.putIfAbsent(topic, receiver) != null) {
@@ -86,6 +132,7 @@ final class MeshCourier implements Courier {
   }
 
   void deliver(NodeLife from, Direct direct) {
+    unanswered.remove(new Route(from, direct.topic()));
     Receiver receiver = receivers.get(direct.topic());
     if (receiver == null) {
       withoutReceiver.increment();

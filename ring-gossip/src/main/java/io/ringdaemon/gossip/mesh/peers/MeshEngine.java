@@ -66,6 +66,9 @@ public interface MeshEngine {
   /** Makes {@link #send} use a new connection, if this engine keeps connections open. */
   default void reconnect(String address) {}
 
+  /** See {@link Mesh#testPath}. */
+  default void testPath(String address) {}
+
   /** Completes with whether this process answers at the address in time. */
   CompletionStage<Boolean> probe(NodeLife peer, String address, Duration timeout);
 

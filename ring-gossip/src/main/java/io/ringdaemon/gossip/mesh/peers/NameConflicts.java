@@ -51,7 +51,11 @@ final class NameConflicts {
               if (answered) {
                 peers.prefer(id.name(), other.id(), true);
               } else {
-                LOG.info("peer={} is at {} now, was at {}", id, member.address(), other.address());
+                LOG.info(
+                    "A peer has another address. peer={} address={} before={}",
+                    id,
+                    member.address(),
+                    other.address());
                 peers.prefer(id.name(), member.id(), false);
               }
             });

@@ -326,6 +326,13 @@ public final class PeerMesh implements Mesh {
   }
 
   @Override
+  public void testPath(NodeLife peer) {
+    if (running()) {
+      peers.reachableAddress(peer).ifPresent(engine::testPath);
+    }
+  }
+
+  @Override
   public void reconnect(NodeLife peer) {
     onLoop(() -> peers.reachableAddress(peer).ifPresent(engine::reconnect));
   }
@@ -529,7 +536,8 @@ public final class PeerMesh implements Mesh {
         .ifPresentOrElse(
             chosen -> {
               Address address = Address.of(chosen.ip(), port);
-              LOG.info("node={} advertises {}: {}", config.nodeName(), address, chosen.why());
+              LOG.info(
+                  "This node advertises {}: {}. node={}", address, chosen.why(), config.nodeName());
               addressWatch.watchChosen(bound, chosen);
               begin(address, meshListener);
             },
@@ -561,7 +569,8 @@ public final class PeerMesh implements Mesh {
           lastCheck = world.nanoTime();
           checks = PeriodicTask.start(world, CHECK_INTERVAL, 0, this::checkEverySecond);
           findPeers(loaded);
-          LOG.info("node={} life={} address={} mesh started", id.name(), id.life(), address);
+          LOG.debug(
+              "The mesh has started. node={} life={} address={}", id.name(), id.life(), address);
           started.complete(null);
         });
   }
@@ -609,7 +618,10 @@ public final class PeerMesh implements Mesh {
     Duration pause = Duration.ofNanos(now - lastCheck).minus(CHECK_INTERVAL);
     lastCheck = now;
     if (pause.compareTo(MAX_PAUSE) > 0) {
-      LOG.warn("node={} was paused for {} ms, contacting peers again", id.name(), pause.toMillis());
+      LOG.warn(
+          "This node was paused for {} ms, and contacts its peers again. node={}",
+          pause.toMillis(),
+          id.name());
       rejoin.onPause();
     }
     engine.check();
@@ -641,8 +653,8 @@ public final class PeerMesh implements Mesh {
 
   private void onPeerChanged(Peer peer) {
     hasChanges = true;
-    LOG.info(
-        "peer={} life={} address={} to={}",
+    LOG.debug(
+        "A peer has changed. peer={} life={} address={} to={}",
         peer.id().name(),
         peer.id().life(),
         peer.address(),
@@ -726,7 +738,7 @@ public final class PeerMesh implements Mesh {
     public boolean admits(String address, String name) {
       boolean ignored = former.contains(address, name);
       if (ignored && logLimiter.allows(address, world.nanoTime())) {
-        LOG.info("peer={} is ignored: it belongs to this node's former cluster", address);
+        LOG.info("A peer is ignored: it belongs to this node's former cluster. peer={}", address);
       }
       return !ignored;
     }

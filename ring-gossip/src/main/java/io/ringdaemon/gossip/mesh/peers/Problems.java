@@ -25,6 +25,13 @@ public final class Problems {
   private static final int MAX_REFUSALS = 64;
   private static final String FIRST_NODE =
       ". If this is the first node of a new cluster, start it once with --bootstrap";
+
+  /** Begins the line of a node that is alone. */
+  public static final String NO_SEED = "can't reach any seed node";
+
+  /** Ends the line about a broken path that a detour replaces. */
+  public static final String DETOUR_WORKS = "Check the firewalls and routes on the direct path";
+
   public static final String DIAL_BACK = "dial-back ";
   private static final JoinResult EXCLUDED = new JoinResult(JoinResult.Kind.EXCLUDED, "refused");
   private static final long MIN_RETENTION = Duration.ofMinutes(2).toNanos();
@@ -101,7 +108,7 @@ public final class Problems {
    */
   void refused(String address, String why, boolean excluded) {
     if (logLimiter.allows(address, world.nanoTime())) {
-      LOG.warn("peer={} {}", address, why);
+      LOG.warn("No connection with a peer: {}. peer={}", why, address);
     }
     store(address, "no connection with " + address + ": " + why);
     failed(address, excluded ? EXCLUDED : JoinResult.failed(why));
@@ -170,7 +177,8 @@ public final class Problems {
     List<String> tried = new ArrayList<>();
     failures.forEach((seed, why) -> tried.add(seed + " (" + why.reason() + ")"));
     String line =
-        "can't reach any seed node, tried "
+        NO_SEED
+            + ", tried "
             + String.join(", ", tried)
             + "; running alone"
             + (canLead ? "" : " and not leading")

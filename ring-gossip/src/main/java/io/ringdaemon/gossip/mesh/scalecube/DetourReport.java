@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
+import io.ringdaemon.gossip.mesh.peers.Problems;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,12 +31,12 @@ record DetourReport(
         (relay, members) ->
             lines.add(
                 "this node can't connect to %s, so its messages go through %s. %s"
-                    .formatted(names(members), relay, ADVICE)));
+                    .formatted(names(members), relay, Problems.DETOUR_WORKS)));
     received.forEach(
         (relay, members) ->
             lines.add(
                 "%s can't connect to this node, so messages to it go through %s. %s"
-                    .formatted(names(members), relay, ADVICE)));
+                    .formatted(names(members), relay, Problems.DETOUR_WORKS)));
     if (!unreached.isEmpty()) {
       lines.add(
           ("this node can't connect to %s, and no peer can relay its messages. Jobs, pools and locks"

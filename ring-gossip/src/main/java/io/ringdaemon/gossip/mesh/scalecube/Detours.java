@@ -11,21 +11,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides when the connections to a member go through a peer, the <i>relay</i>.
  *
  * <pre>
  *   direct ──two connections fail, and the member has just answered a relay──▶ detour
- *   detour ──a direct connection opens, or one through the relay fails───────▶ direct
+ *   direct ──a {@linkplain PathTests test} finds that the path delivers nothing──▶ detour
+ *   detour ──its relay fails, and the member answers another one─────────────▶ detour
+ *   detour ──several direct connections in a row open────────────────────────▶ direct
  * </pre>
- *
- * Only a failure to connect counts. A member that accepts connections and then says nothing is slow
- * or frozen, and no detour would help.
  *
  * <p>Confined to the loop, except {@link #report}. <b>Bounds:</b> one entry for each of {@link
  * Mesh#MAX_MEMBERS} addresses.
@@ -40,9 +42,21 @@ final class Detours {
   /** How often the direct path is tried while it is broken. */
   private static final long TRIAL_INTERVAL = Duration.ofSeconds(5).toNanos();
 
+  /**
+   * A path that loses packets lets a connection through now and then, but hardly so many in a row.
+   */
+  private static final int GOOD_TRIALS = 8;
+
+  /** After the loss of its relay, a member counts as unreached only after this time. */
+  private static final long RELAY_GAP = Duration.ofSeconds(5).toNanos();
+
+  private static final Logger LOG = LoggerFactory.getLogger(Detours.class);
+
   /** What this node knows of an address that it couldn't connect to. Times are the loop's. */
   private static final class Path {
-    private int failures; // of direct connections, since the last one that opened
+    private int failures; // of direct connections, since the path last worked
+    private int goodTrials; // in a row, during a detour
+    private OptionalLong relayLostAt = OptionalLong.empty();
     private long triedAt;
     private long searchedAt;
     private boolean answersPeers; // since the first of those failures, and of its relay
@@ -84,9 +98,28 @@ final class Detours {
       path.relay = helper;
       path.answeredAt = world.nanoTime();
       if (path.failures > 0 && links.relayTo(address).isEmpty()) {
-        tryDirectly(address, path);
+        if (path.relayLostAt.isPresent()) {
+          begin(address, helper);
+        } else {
+          tryDirectly(address, path);
+        }
       }
     }
+  }
+
+  /** From now on, the connections to the member at {@code address} go through {@code relay}. */
+  void begin(String address, String relay) {
+    Path path = pathTo(address);
+    path.failures = Math.max(path.failures, FAILURES);
+    path.answersPeers = true;
+    path.goodTrials = 0;
+    if (!links.relayTo(address).equals(Optional.of(relay))) {
+      LOG.info(
+          "The path to a peer is broken, so its messages take a detour. peer={} relay={}",
+          nameAt(address).orElse(address),
+          nameAt(relay).orElse(relay));
+    }
+    links.route(address, Optional.of(relay));
   }
 
   /** Whether the member at {@code address} answers peers, but gets no messages from this node. */
@@ -124,10 +157,13 @@ final class Detours {
     if (link.relay().isPresent()) {
       path.relay = "";
       path.answersPeers = false;
+      path.relayLostAt = OptionalLong.of(world.nanoTime());
       links.route(address, Optional.empty());
+      askPeers.accept(address);
       return;
     }
     path.failures++;
+    path.goodTrials = 0;
     if (links.relayTo(address).isPresent()) {
       return;
     }
@@ -136,8 +172,7 @@ final class Detours {
     } else if (path.failures < FAILURES) {
       tryDirectly(address, path);
     } else {
-      path.answersPeers = true;
-      links.route(address, Optional.of(path.relay));
+      begin(address, path.relay);
     }
   }
 
@@ -155,8 +190,14 @@ final class Detours {
 
   /** A connection that this node made is open. */
   void onOpened(Link link) {
-    if (link.relay().isEmpty()) {
-      forget(link.address());
+    String address = link.address();
+    if (link.relay().isEmpty() && links.relayTo(address).isEmpty()) {
+      forget(address);
+    } else if (link.relay().isEmpty() && ++pathTo(address).goodTrials >= GOOD_TRIALS) {
+      LOG.info(
+          "The path to a peer works again, so its detour ends. peer={}",
+          nameAt(address).orElse(address));
+      forget(address);
     }
     if (link.lane() == Link.Lane.TRIAL) {
       links.drop(link.address(), Link.Lane.TRIAL);
@@ -189,12 +230,16 @@ final class Detours {
       if (!path.answersPeers || !isAlive(address)) {
         continue;
       }
-      if (world.nanoTime() - path.triedAt >= TRIAL_INTERVAL) {
+      if (path.goodTrials > 0 || world.nanoTime() - path.triedAt >= TRIAL_INTERVAL) {
         tryDirectly(address, path);
       }
       Optional<String> relay = links.relayTo(address).flatMap(this::nameAt);
       relay.ifPresent(name -> relays.put(address, name));
-      if (path.failures > FAILURES) { // a path that is mended by its first trial needs no warning
+      boolean changesRelay =
+          relay.isEmpty()
+              && path.relayLostAt.stream().anyMatch(at -> world.nanoTime() - at < RELAY_GAP);
+      // A path that is mended by its first trial needs no warning.
+      if (path.failures > FAILURES && !changesRelay) {
         relay
             .map(name -> sent.computeIfAbsent(name, any -> new TreeSet<>()))
             .orElse(unreached)
@@ -210,7 +255,7 @@ final class Detours {
     callers.forEach(
         (link, caller) -> {
           Optional<String> relay = nameAt(caller.relay);
-          boolean lasts = world.nanoTime() - link.began() > 2 * TRIAL_INTERVAL;
+          boolean lasts = world.nanoTime() - link.began() > 3 * TRIAL_INTERVAL;
           if (lasts && relay.isPresent() && !detoured.contains(caller.address)) {
             nameAt(caller.address)
                 .ifPresent(

@@ -236,6 +236,38 @@ public final class Probes {
     return chosen;
   }
 
+  /** Probes on the connection that carries requests. {@code wantsTest}: see {@link PathTests}. */
+  void testDirectly(String address, boolean wantsTest, Duration timeout, Runnable answered) {
+    ask(
+        address,
+        Link.Lane.GOSSIP,
+        Probe.newBuilder().setForTest(true).setWantsTest(wantsTest),
+        timeout,
+        reply -> reply.ifPresent(any -> answered.run()));
+  }
+
+  /** Completes with the first helper among {@code peers} that can relay to the target, if any. */
+  CompletableFuture<Optional<String>> findRelay(
+      Collection<String> peers, String target, Duration timeout) {
+    CompletableFuture<Optional<String>> found = new CompletableFuture<>();
+    world.loop().after(timeout, () -> found.complete(Optional.empty()));
+    for (String helper : helpers(peers, target)) {
+      ask(
+          helper,
+          Link.Lane.MEMBERSHIP,
+          Probe.newBuilder().setAddress(target).setForTest(true),
+          timeout,
+          reply -> {
+            if (reply
+                .filter(it -> it.reply().getCanRelay() && links.relayTo(helper).isEmpty())
+                .isPresent()) {
+              found.complete(Optional.of(helper));
+            }
+          });
+    }
+    return found;
+  }
+
   /** {@code helper} is known to reach {@code target}, so it is asked first from now on. */
   void preferHelper(String target, String helper) {
     lastHelpers.put(target, helper);

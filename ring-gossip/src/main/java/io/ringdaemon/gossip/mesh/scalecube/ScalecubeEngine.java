@@ -80,6 +80,7 @@ public final class ScalecubeEngine implements MeshEngine {
   private final ProbeTimeout probeTimeout;
   private final DialBack dialBack;
   private final Detours detours;
+  private final PathTests pathTests;
   private final BlockedNodes blocked;
   private final RandomGenerator secrets;
   private final RecordWatch records;
@@ -163,6 +164,7 @@ public final class ScalecubeEngine implements MeshEngine {
     dialBack = new DialBack(world, links, probes, peers, context.problems(), blocked);
     this.secrets = secrets;
     detours = new Detours(world, links, peers, this::askHelpers);
+    pathTests = new PathTests(world, probes, probeTimeout, this::helpers, this::beginDetour);
     records = new RecordWatch(peers, memberId);
     suspicions = new SuspicionTracker(peers, records::suspects);
     var keptAcrossRestarts =
@@ -240,6 +242,19 @@ public final class ScalecubeEngine implements MeshEngine {
   @Override
   public void reconnect(String address) {
     links.drop(address, Link.Lane.GOSSIP);
+  }
+
+  @Override
+  public void testPath(String address) {
+    if (rules.takesDetours()) {
+      pathTests.begin(address, true);
+    }
+  }
+
+  private void beginDetour(String address, String relay) {
+    if (mesh.running() && peers.reachableAt(address).isPresent()) {
+      detours.begin(address, relay);
+    }
   }
 
   @Override
@@ -438,6 +453,7 @@ public final class ScalecubeEngine implements MeshEngine {
       probes.preferHelper(caller.getAddress(), caller.getRelay());
       if (links.relayTo(caller.getAddress()).isEmpty()) {
         peers.member(caller.getMemberId()).ifPresent(supervisor::pingNow);
+        pathTests.begin(caller.getAddress(), false);
       }
     }
 
@@ -483,13 +499,24 @@ public final class ScalecubeEngine implements MeshEngine {
       if (rules.takesDetours()) {
         suspicions.contact(answer.memberId());
         detours.onAnswerThrough(answer.address(), helper.getAddress(), answer.canRelay());
+        if (answer.canRelay() && links.relayTo(answer.address()).isEmpty() && !fanout.many()) {
+          pathTests.begin(answer.address(), false); // its connections may open, and carry nothing
+        }
       }
     }
 
     /** Answers for this node, or for a member that the sender doesn't reach. */
     private void onProbe(Link link, Hello peer, Probe probe) {
       ProbeReply.Builder reply = ProbeReply.newBuilder().setId(probe.getId());
-      if (probe.getAddress().isEmpty()) {
+      if (probe.getAddress().isEmpty() && probe.getForTest()) {
+        send(link, reply.setRefused(!mesh.running()));
+        if (probe.getWantsTest()
+            && rules.takesDetours()
+            && mesh.running()
+            && peers.reachableAt(peer.getAddress()).isPresent()) {
+          pathTests.begin(peer.getAddress(), false);
+        }
+      } else if (probe.getAddress().isEmpty()) {
         send(link, reply.setRefused(!mesh.running()));
         if (rules.knowsBlockedCalls() && mesh.running() && blocked.onPing(peer)) {
           probes.probe(peer.getAddress(), timing.pingInterval(), any -> {});
@@ -501,7 +528,9 @@ public final class ScalecubeEngine implements MeshEngine {
       } else if (probe.getWantsTicket() && rules.takesDetours()) {
         ticket(peer, probe.getAddress()).ifPresent(reply::setTicket);
         send(link, reply);
-      } else if (!probe.getPassedOn() && detours.isOutOfReach(probe.getAddress())) {
+      } else if (!probe.getPassedOn()
+          && !probe.getForTest()
+          && detours.isOutOfReach(probe.getAddress())) {
         passOn(link, reply, peers.reachableAt(probe.getAddress()).orElseThrow());
       } else {
         probes.probe(
@@ -511,7 +540,7 @@ public final class ScalecubeEngine implements MeshEngine {
               String answered = hello.map(Hello::getMemberId).orElse("");
               reply.setCanRelay(hello.isPresent() && canRelayTo(probe.getAddress()));
               send(link, reply.setRefused(hello.isEmpty()).setMemberId(answered));
-              if (hello.isEmpty()) {
+              if (hello.isEmpty() && !probe.getForTest()) {
                 peers
                     .reachableAt(probe.getAddress())
                     .ifPresent(supervisor.transport()::onProbeFailed);
@@ -582,7 +611,10 @@ public final class ScalecubeEngine implements MeshEngine {
     @Override
     public void malformed(Link link, String what) {
       if (logLimiter.allows(link.host(), world.nanoTime())) {
-        LOG.warn("peer={} malformed: {}; connection closed", link.address(), what);
+        LOG.warn(
+            "A connection was closed, because a message was malformed: {}. peer={}",
+            what,
+            link.address());
       }
     }
 

@@ -78,6 +78,8 @@ class DetoursTest {
 
     cluster.network.cut((from, to) -> false);
     cluster.time.runFor(Duration.ofSeconds(7));
+    assertThat(relay("n1", "n2")).as("the direct path must first work for a while").isPresent();
+    cluster.time.runFor(Duration.ofSeconds(8));
     assertThat(relay("n1", "n2")).isEmpty();
     for (Node node : cluster.running()) {
       assertThat(node.mesh.problems()).isEmpty();

@@ -62,6 +62,12 @@ final class MemoryNetwork {
   /** Unlike {@link Weather}, it keeps each connection complete and in order. */
   PacketLoss loss = PacketLoss.NONE;
 
+  /** If there, {@link #loss} applies only on these direct paths. */
+  Optional<BiPredicate<String, String>> lossyPaths = Optional.empty();
+
+  /** The direct paths on which connections open, but carry nothing. */
+  BiPredicate<String, String> swallows = (from, to) -> false;
+
   /** Whether a cut refuses new connections, as a firewall's REJECT does, or is silent. */
   boolean rejects;
 
@@ -169,6 +175,12 @@ final class MemoryNetwork {
     listening.values().forEach(wire -> wire.ends.forEach(end -> end.other = null));
   }
 
+  private PacketLoss lossOn(String from, String to, boolean isDirect) {
+    return lossyPaths.map(it -> isDirect && it.test(from, to)).orElse(true)
+        ? loss
+        : PacketLoss.NONE;
+  }
+
   private boolean canConnect(String from, String to) {
     return !cut.test(from, to)
         && !cut.test(to, from)
@@ -211,7 +223,7 @@ final class MemoryNetwork {
       String target = to.toString();
       dialed.add(target);
       callers.computeIfAbsent(target, any -> new LinkedHashSet<>()).add(address);
-      Duration late = loss.delayOfConnect();
+      Duration late = lossOn(address, target, true).delayOfConnect();
       if (rejects && cut.test(address, target)) {
         time.after(LATENCY, () -> failed.accept(Unreachable.PORT_CLOSED));
         return;
@@ -408,7 +420,13 @@ final class MemoryNetwork {
       byte[] copy = frame.clone();
       End to = other;
       if (to != null && !lost(to)) {
-        repaired = Math.max(repaired, time.nanoTime() + loss.delayOfFrame().toNanos());
+        repaired =
+            Math.max(
+                repaired,
+                time.nanoTime()
+                    + lossOn(owner.address, to.owner.address, relay == null)
+                        .delayOfFrame()
+                        .toNanos());
         Duration pause = Duration.ofNanos(Math.max(resumes, repaired) - time.nanoTime());
         for (Duration delay : weather.fate(owner.address, to.owner.address, isHello(frame))) {
           time.after(
@@ -433,7 +451,7 @@ final class MemoryNetwork {
     private boolean lost(End to) {
       boolean isCut =
           relay == null
-              ? cut.test(owner.address, to.owner.address)
+              ? cut.or(swallows).test(owner.address, to.owner.address)
               : cut.test(owner.address, relay.address) || cut.test(relay.address, to.owner.address);
       String caller = isCaller ? owner.address : remote;
       String called = isCaller ? remote : owner.address;

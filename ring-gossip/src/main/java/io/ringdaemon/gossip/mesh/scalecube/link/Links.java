@@ -75,7 +75,9 @@ public final class Links {
     /** The peer closed our connection for updates to it. */
     default void gossipConnectionLost(String address) {}
 
-    /** No connection could be made, so no handshake has begun. */
+    /**
+     * No connection could be made, so no handshake has begun. Or a trial has failed at any step.
+     */
     default void connectFailed(Link link) {}
 
     /** Asks {@code relay} for a ticket to {@code address}. The answer is empty if it gives none. */
@@ -366,7 +368,7 @@ public final class Links {
     if (link.lane != Link.Lane.TRIAL) {
       events.unreachable(link.address, why);
     }
-    if (wasDialing) {
+    if (wasDialing || link.lane == Link.Lane.TRIAL) {
       events.connectFailed(link);
     }
   }
