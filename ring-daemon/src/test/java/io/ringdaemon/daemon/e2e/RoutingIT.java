@@ -299,10 +299,25 @@ class RoutingIT {
     String get =
         Docs.block("client-go.md", "shell")
             .replace("../ring-daemon/clients/go", "'" + module + "'");
-    assertThat(
-            programs.run(
-                node, "set -e; export GOPROXY=off; go mod init example\n" + get + "go run ."))
-        .containsPattern("(127.0.0.1|" + LOOPBACK_NAME + "):\\d+ <nil>");
+    int one = DaemonProcess.freePort();
+    int two = DaemonProcess.freePort();
+    String example =
+"""
+set -e; export GOPROXY=off; go mod init example
+%1$s
+go build -o example .
+./example %2$d & first=$!
+./example %3$d & second=$!
+trap 'kill $first $second 2>/dev/null || true' EXIT
+ports() { for id in $(seq 40); do curl -s "http://127.0.0.1:%2$d/user/$id" || true; done | sed -n 's/.*served on //p' | sort -u | xargs; }
+until [ "$(ports | wc -w)" = 2 ]; do sleep 0.2; done
+kill $second; wait $second
+echo "after the second has left: $(ports)."
+kill $first; wait $first
+""";
+    assertThat(programs.run(node, example.formatted(get, one, two)))
+        .startsWith("0 ")
+        .contains("after the second has left: " + one + ".");
     String urls =
         cluster.nodes.stream()
             .map(it -> "http://127.0.0.1:" + it.httpPort)
