@@ -386,6 +386,9 @@
       <allow pkg="com.fasterxml.jackson.annotation"/>
       <allow pkg="io.ringdaemon.(feature.jobs|job|proto)" regex="true"/>
     </subpackage>
+    <subpackage name="drain">
+      <allow pkg="io.ringdaemon.feature.drain"/>
+    </subpackage>
     <subpackage name="workers">
       <allow pkg="com.fasterxml.jackson.annotation"/>
       <allow pkg="io.ringdaemon.(pool|proto)" regex="true"/>
@@ -480,6 +483,7 @@
     </subpackage>
     <subpackage name="hooks">
       <allow class="io.ringdaemon.daemon.local.TaskFailures"/>
+      <allow class="io.ringdaemon.daemon.disk.CheckedLines"/>
       <allow pkg="io.ringdaemon.daemon.(config|process)" regex="true"/>
       <allow pkg="tools.jackson"/>
     </subpackage>

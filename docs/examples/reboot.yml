@@ -16,13 +16,13 @@
       changed_when: false
 
     - name: Move the work to other hosts
-      ansible.builtin.command: ring-daemon drain
+      ansible.builtin.command: ring-daemon drain --safe
 
     - name: Reboot
       ansible.builtin.reboot:
 
     - name: Let the host take work again
-      ansible.builtin.command: ring-daemon drain --undo
+      ansible.builtin.command: ring-daemon drain --undo --safe
       register: undone
       until: undone.rc == 0
       retries: 30

@@ -22,7 +22,7 @@ def whole(hosts: list[Host]) -> bool:
 def late_and_new_address(first: Host, second: Host) -> None:
     second.run("sh", "-ec", "ip address flush dev eth0; ip link add docker0 up type bridge; ip address add 172.17.0.1/16 dev docker0")
     second.start_daemon([first], RING | {"memberlist": {"bind_addr": "0.0.0.0", "allow_insecure": True, "join_members": [f"{first.ip}:7946"]}})
-    until("it runs", lambda: "started node=" in (second.folder / "daemon.log").read_text())
+    until("it runs", lambda: "started. node=" in (second.folder / "daemon.log").read_text())
     for address in (second.ip, "10.99.0.102"):
         second.ip = address
         second.run("sh", "-ec", f"ip address flush dev eth0; ip address add {second.ip}/24 dev eth0")

@@ -135,6 +135,8 @@ class Events:
         }
         if cluster.setup.hosts > 2:
             self.by_name["broken-paths"] = self.broken_paths
+            self.by_name["mute-path"] = lambda: self.spoil_path("tcp flags & psh == psh")
+            self.by_name["lossy-path"] = lambda: self.spoil_path("numgen random mod 100 lt 40")
         if not cluster.setup.store:
             self.by_name["block-calls"] = self.block_calls
         if cluster.setup.has_voters:
@@ -145,6 +147,8 @@ class Events:
             self.by_name["reweigh"] = self.reweigh
         if cluster.setup.has_locks:
             self.by_name["cut-holder"] = self.cut_holder
+        else:  # a lock that is held from a host keeps it from a safe drain
+            self.by_name |= {"maintenance": self.maintenance, "overdue": self.overdue}
         if cluster.setup.has_voters and cluster.setup.has_locks and not cluster.setup.has_fallbacks:
             self.by_name["older-leader"] = self.older_leader
 
@@ -301,6 +305,17 @@ class Events:
             cluster.pause(20)
         if len(views := {host.get("/rings/default")["hash"] for host in cluster.hosts}) > 1:
             raise BrokenPromise(f"the hosts have different rings: {views}")
+
+    def spoil_path(self, packets: str) -> None:
+        """These packets are lost between the leader and one other host. A detour must come before any lease ends."""
+        cluster = self._cluster
+        with cluster.undisturbed():
+            leader = cluster.leading_host()
+            other = self._chance.choice(self._others(leader))
+            say(f"  drops {packets} between {leader.name} and {other.name}")
+            leader.drop(f"ip saddr {other.ip} {packets}")
+            other.drop(f"ip saddr {leader.ip} {packets}")
+            cluster.pause(45)
 
     def cut_holder(self) -> None:
         """Until its session and lock-delay are over. "consul lock" learns of that only from its blocking query."""
@@ -705,6 +720,41 @@ class Events:
         self._cluster.await_work()
         self._cluster.repair()
         self._cluster.run(host, "drain", "--undo")
+
+    def maintenance(self) -> None:
+        """The followers ask at once, and the leading daemon is killed meanwhile. They must go one after the other."""
+        cluster, leader = self._cluster, self._cluster.leading_host()
+        waiting = self._others(leader)[:2]
+        with ThreadPoolExecutor(len(waiting)) as threads:
+            commands = {host: threads.submit(cluster.run, host, "drain", "--safe") for host in waiting}
+            cluster.pause(self._chance.uniform(0.3, 1.5))
+            self._kill(leader)
+            cluster.repair()
+            while commands:
+                cluster.wait_out(lambda: "" if any(it.done() for it in commands.values()) else "no host gets its turn")
+                host = next(host for host, command in commands.items() if command.done())
+                commands.pop(host).result()
+                self._power_off(host)
+                cluster.await_work()
+                if drained := [it.name for it in commands if it.get("/drain").get("drained")]:
+                    raise BrokenPromise(f"{drained} and {host.name} are in maintenance together")
+                self._end_maintenance(host)
+
+    def overdue(self) -> None:
+        cluster, host = self._cluster, self._victim()
+        other = self._others(host)[0]
+        cluster.run(host, "drain", "--safe", "--for=20s")
+        self._power_off(host)
+        cluster.wait_out(lambda: "" if "maintenance_overdue" in str(cluster.warnings_of(other)) else f"no warning names {host.name}")
+        refused = other.command("drain", "--safe", "--timeout=5s")
+        if refused.returncode != 1 or f"{host.name} isn't back" not in refused.stdout:
+            raise BrokenPromise(f"while {host.name} is overdue, a safe drain says: {refused.stdout}")
+        self._end_maintenance(host)
+
+    def _end_maintenance(self, host: RefereeHost) -> None:
+        host.repair()
+        self._cluster.run_programs(host)
+        self._cluster.run(host, "drain", "--undo", "--safe")
 
     def rotate(self) -> None:
         first, *others = hosts = self._shuffled_hosts()

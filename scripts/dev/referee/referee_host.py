@@ -9,6 +9,7 @@ import signal
 import socket
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -98,6 +99,15 @@ class RefereeHost(Host):
     def stop(self, name: str, how: int = signal.SIGKILL) -> None:
         self._expect_exit(self.processes[name])
         super().stop(name, how)
+
+    def kill_with_children(self, name: str) -> None:
+        family = [self.processes[name].pid]
+        for pid in family:
+            family += [int(it) for children in Path(f"/proc/{pid}/task").glob("*/children") for it in children.read_text().split()]
+        self.stop(name)
+        for pid in family[1:]:
+            with suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
 
     def power_off(self) -> None:
         self._expect_exit(*self.processes.values())

@@ -17,6 +17,9 @@
 @for(var disagreement : member.disagreements())
 <span class="sub disagree">but <bdi>${disagreement}</bdi></span>
 @endfor
+@for(var plan : member.plans())
+<span class="sub"><bdi>${plan}</bdi></span>
+@endfor
 </span></td>
 @if(zones)<td data-label="Zone"><bdi>${member.zone().isEmpty() ? "none" : member.zone()}</bdi></td>@endif
 <td data-label="Last contact">@if(member.self())–@else<span>@template.when(when = member.lastContact()) ago</span>@endif</td>

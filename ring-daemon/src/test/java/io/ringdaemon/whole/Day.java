@@ -3,11 +3,14 @@ package io.ringdaemon.whole;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** An ordinary event. docs/ordinary-days.md has a row with its title in each table. */
@@ -94,21 +97,53 @@ record Day(String title, Consumer<Workload> script) {
     leader.undoDrain();
   }
 
-  /** As docs/update-os.md says. A host is off for a minute. */
-  private static void rebootEach(Workload work) {
-    for (SimHost host : work.cluster.hosts) {
-      host.drain();
+  /** As the recipe of docs/update-os.md does: all hosts ask at once, again and again. */
+  static void rebootEach(Workload work) {
+    WholeCluster cluster = work.cluster;
+    List<SimHost> waiting = new ArrayList<>(cluster.hosts);
+    while (!waiting.isEmpty()) {
+      SimHost host = nextInTurn(cluster, waiting);
+      waiting.remove(host);
+      assertThat(host.awaitDrain()).as("whether %s may be turned off", host).isTrue();
       turnOff(host);
-      work.cluster.runFor(ofMinutes(1));
+      for (int second = 0; second < 60; second += 5) {
+        assertThat(askTogether(cluster, waiting))
+            .as("hosts that go while %s is off", host)
+            .isEmpty();
+        cluster.runFor(ofSeconds(5));
+      }
       host.start();
       work.startPrograms(host);
-      work.cluster.runFor(ofSeconds(10));
+      cluster.runFor(ofSeconds(10));
       host.undoDrain();
-      work.awaitAll();
     }
+    work.awaitAll();
   }
 
-  private static void turnOff(SimHost host) {
+  static SimHost nextInTurn(WholeCluster cluster, List<SimHost> waiting) {
+    List<SimHost> granted = new ArrayList<>();
+    cluster.until("a host gets its turn", () -> granted.addAll(askTogether(cluster, waiting)));
+    assertThat(granted).as("hosts that go together").hasSize(1);
+    return granted.get(0);
+  }
+
+  /** Returns those that got the maintenance. */
+  static List<SimHost> askTogether(WholeCluster cluster, List<SimHost> hosts) {
+    var answers =
+        hosts.stream()
+            .map(it -> it.send("PUT", "/api/v1/drain?safe=true", "", ofSeconds(30)))
+            .toList();
+    cluster.time.runUntil(ofMinutes(1), () -> answers.stream().allMatch(CompletableFuture::isDone));
+    return hosts.stream()
+        .filter(
+            it ->
+                WholeCluster.json(answers.get(hosts.indexOf(it)).join())
+                    .path("drained")
+                    .asBoolean(false))
+        .toList();
+  }
+
+  static void turnOff(SimHost host) {
     host.stopPrograms();
     host.stop();
     host.powerOff();
@@ -143,7 +178,8 @@ record Day(String title, Consumer<Workload> script) {
         host.reload();
       }
     }
-    old.drain();
+    old.drainSafely("1h");
+    old.change("POST", "/api/v1/retire", "");
     turnOff(old);
     cluster.hosts.remove(old);
   }

@@ -45,6 +45,9 @@ final class Faults {
               it -> it.during(() -> List.copyOf(it.victim.programs).forEach(Program::kill))),
           new Event("deploy", false, it -> Day.deploy(it.work)),
           new Event("drain", false, Faults::drain),
+          new Event("maintenance", false, Faults::maintenance),
+          new Event("overdue", false, Faults::overdue),
+          new Event("lose-only-host", false, Faults::loseOnlyHost),
           new Event(
               "resign",
               false,
@@ -125,7 +128,7 @@ final class Faults {
     referee.edit(other);
     cluster.until("the power fails", () -> !victim.runs());
     cluster.until("the work has moved", () -> work.ledger.resting(Duration.ZERO).isEmpty());
-    referee.awaitMessage("host_down", victim);
+    referee.awaitMessage("host_down", victim.name);
   }
 
   /** Right after a confirmed edit. The hosts return in any order. */
@@ -200,6 +203,68 @@ final class Faults {
         .as("work on %s, which was drained before its reboot", victim)
         .isEmpty();
     victim.undoDrain();
+  }
+
+  /**
+   * All hosts ask at once, while the leader is killed or resigns. Then one reboots, and is waited
+   * for.
+   */
+  private void maintenance() {
+    SimHost leader = cluster.leader();
+    List<SimHost> asking = cluster.others(leader);
+    boolean dies = cluster.chance.nextBoolean();
+    cluster.time.after(
+        Duration.ofNanos(cluster.chance.nextLong(20_000_000)),
+        () -> {
+          if (dies) {
+            leader.kill();
+            cluster.time.after(ofSeconds(3), leader::start);
+          } else {
+            var unused =
+                leader.send("POST", "/api/v1/rings/default/leader/resign", "", ofSeconds(5));
+          }
+        });
+    SimHost first = Day.nextInTurn(cluster, asking);
+    cluster.runFor(ofSeconds(15));
+    first.awaitDrain();
+    Day.turnOff(first);
+    leader.stopForRestart();
+    leader.start();
+    cluster.runFor(length.plusSeconds(15));
+    assertThat(Day.askTogether(cluster, cluster.others(first)))
+        .as("hosts that go while %s is off", first)
+        .isEmpty();
+    first.start();
+    first.undoDrain();
+  }
+
+  /** A host doesn't return. One message says so, and no other host goes. */
+  private void overdue() {
+    victim.drainSafely("1m");
+    Day.turnOff(victim);
+    referee.awaitMessage("maintenance_overdue", victim.name);
+    assertThat(referee.startedProblems())
+        .doesNotContain(
+            "host_down", "host_drained", "voter_missing", "gossip_failing", "too_few_replicas");
+    assertThat(other.askForMaintenance("1h").path("waiting").toString())
+        .contains(victim + " isn't back");
+    victim.start();
+    victim.undoDrain();
+  }
+
+  /** The host dies that has the only programs. The messages must name the work that rests. */
+  private void loseOnlyHost() {
+    cluster.others(victim).forEach(SimHost::stopPrograms);
+    cluster.until("all work is on " + victim, () -> work.ledger.resting(Duration.ZERO).isEmpty());
+    cluster.runFor(ofSeconds(10));
+    assertThat(victim.get("/api/v1/drain/check").path("stops").toString())
+        .contains("the service", "the pool cameras", "The election billing");
+    victim.powerOff();
+    assertThat(referee.awaitMessage("host_down", victim.name))
+        .contains("No other host can run the service", "the pool cameras");
+    referee.awaitMessage("pool_unassigned", "cameras");
+    referee.awaitMessage("election_vacant", "billing");
+    referee.awaitMessage("job_overdue", ServiceModel.WORK);
   }
 
   private List<String> workOn(SimHost host) {

@@ -226,11 +226,28 @@ public final class SimHost {
   boolean drain() {
     cluster.tell(name + " is drained");
     change("PUT", "/api/v1/drain", "");
+    return awaitDrain();
+  }
+
+  boolean awaitDrain() {
     cluster.runFor(Duration.ofSeconds(1));
     cluster.until(
         "the drain of " + name,
         () -> get("/api/v1/drain").path("remaining").toString().equals("[]"));
     return get("/api/v1/drain").path("warnings").isEmpty();
+  }
+
+  /** One attempt of {@code drain --safe}. Returns the status, which is empty after a refusal. */
+  JsonNode askForMaintenance(String length) {
+    return WholeCluster.json(ask("PUT", "/api/v1/drain?safe=true&for=" + length, ""));
+  }
+
+  /** What {@code drain --safe} does. */
+  void drainSafely(String length) {
+    cluster.until(
+        "the maintenance of " + name,
+        () -> askForMaintenance(length).path("drained").asBoolean(false));
+    assertThat(awaitDrain()).as("whether %s may be turned off", name).isTrue();
   }
 
   void undoDrain() {

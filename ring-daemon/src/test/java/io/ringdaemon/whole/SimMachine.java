@@ -120,7 +120,9 @@ final class SimMachine implements Machine {
                       threads.node.execute(
                           () -> {
                             TextResponse text = TextResponse.of(response);
-                            cluster.record(request.path() + text.status() + text.body());
+                            // The age of a shared answer depends on the garbage collector.
+                            String body = text.body().replaceAll("\"lastHeartbeatAt\":[^,]*", "");
+                            cluster.record(request.path() + text.status() + body);
                             cluster.time.after(SimHost.LOOPBACK, () -> answer.complete(text));
                           }));
         });

@@ -31,9 +31,18 @@ final class SimReferee {
   /** A lease, its stop time and 15 s. */
   private static final Duration MAX_SILENT_REST = ofSeconds(32);
 
+  /** Beside that, the time until a message is sent, and a cron job's minute. */
+  private static final Duration MAX_UNTOLD_REST = Duration.ofMinutes(3);
+
   /** These last for minutes after their cause, so every event may show them. */
   private static final Set<String> LASTING =
-      Set.of("leader_flapping", "host_stalling", "pool_failing", "election_failing", "job_failing");
+      Set.of(
+          "leader_flapping",
+          "host_stalling",
+          "pool_failing",
+          "election_failing",
+          "job_failing",
+          "daemon_crashing");
 
   private final WholeCluster cluster;
   private final AlarmTable alarms = new AlarmTable();
@@ -41,6 +50,9 @@ final class SimReferee {
   private final Map<SimHost, JsonNode> tokens = new HashMap<>();
   private final List<String> story = new ArrayList<>();
   private final Set<String> poolWarnings = new HashSet<>(); // an item that they name may be paused
+  private final Map<String, String> openAlarms = new TreeMap<>(); // by code and subject
+  private final Map<String, Long> ranAt = new HashMap<>(); // by host
+  private int messagesRead;
   private Workload work;
   private int edits;
   private int messagesBefore; // this event
@@ -139,8 +151,17 @@ final class SimReferee {
     tokens.remove(host);
   }
 
-  /** Exactly one must have come in this event. */
-  void awaitMessage(String code, SimHost subject) {
+  /** The codes of the problems whose starts have come in this event. */
+  List<String> startedProblems() {
+    return cluster.messages.stream()
+        .skip(messagesBefore)
+        .filter(it -> !it.has("reason"))
+        .flatMap(it -> it.findValuesAsString("code").stream())
+        .toList();
+  }
+
+  /** Exactly one must have come in this event. Returns its JSON. */
+  String awaitMessage(String code, String subject) {
     Supplier<List<JsonNode>> found =
         () ->
             cluster.messages.stream()
@@ -152,11 +173,12 @@ final class SimReferee {
                             .anyMatch(
                                 one ->
                                     one.path("code").asString().equals(code)
-                                        && one.path("subject").asString().equals(subject.name)))
+                                        && one.path("subject").asString().equals(subject)))
                 .toList();
     cluster.until("a message says %s of %s".formatted(code, subject), () -> !found.get().isEmpty());
     cluster.runFor(ofSeconds(10));
     assertThat(found.get()).as("messages").hasSize(1);
+    return found.get().get(0).toString();
   }
 
   /** Asks each daemon for its problems every second. */
@@ -188,7 +210,40 @@ final class SimReferee {
               .toList();
       assertThat(resting).as("work that rests while no daemon warns").isEmpty();
     }
+    checkChat();
     cluster.time.after(ofSeconds(1), this::watch);
+  }
+
+  /**
+   * Work that rests for long needs an open alarm, and each end of {@code host_down} the true
+   * reason.
+   */
+  private void checkChat() {
+    cluster.hosts.stream()
+        .filter(SimHost::runs)
+        .forEach(it -> ranAt.put(it.name, cluster.time.nanoTime()));
+    for (JsonNode message : cluster.messages.subList(messagesRead, cluster.messages.size())) {
+      for (JsonNode problem : message.findParents("code")) {
+        String subject = problem.path("subject").asString();
+        String key = problem.path("code").asString() + " " + subject;
+        if (!problem.has("reason")) {
+          openAlarms.put(key, problem.toString());
+        } else if (openAlarms.remove(key) != null && key.startsWith("host_down host-")) {
+          boolean hasRun = cluster.time.nanoTime() - ranAt.get(subject) < ofSeconds(15).toNanos();
+          assertThat(problem.path("reason").asString())
+              .as("%s", message)
+              .isEqualTo(hasRun ? "repaired" : "forgotten");
+        }
+      }
+    }
+    messagesRead = cluster.messages.size();
+    String told = String.join(" ", openAlarms.values());
+    assertThat(work.ledger.resting(MAX_UNTOLD_REST))
+        .as("work that rests, although these alarms don't name it: %s", told)
+        .allMatch(
+            it ->
+                told.contains("no_leader")
+                    || told.contains(it.equals(Workload.ELECTION) ? "billing" : it));
   }
 
   private static boolean counts(List<JsonNode> problems) {
@@ -211,10 +266,12 @@ final class SimReferee {
       work.startPrograms(host);
     }
     cluster.runFor(ofSeconds(3));
-    for (int i = 0; i < 90 && !trouble().isEmpty(); i++) {
+    String trouble = trouble();
+    for (int i = 0; i < 90 && !trouble.isEmpty(); i++) {
       cluster.runFor(ofSeconds(2));
+      trouble = trouble();
     }
-    assertThat(trouble()).as("three minutes after the repair").isEmpty();
+    assertThat(trouble).as("three minutes after the repair").isEmpty();
     cluster.hosts.forEach(this::checkTokensAndPages);
   }
 

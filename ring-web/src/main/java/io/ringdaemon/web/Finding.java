@@ -4,6 +4,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Something an operator should know: what is wrong, its effect, and what to do.
@@ -135,6 +137,14 @@ public record Finding(
   public Finding withSubject(String name) {
     return new Finding(
         code, level, name, tag, what, effect, action, forget, command, hosts, names, details);
+  }
+
+  /** With these sentences before its effect. */
+  public Finding leadingWith(List<String> sentences) {
+    String all =
+        Stream.concat(sentences.stream(), Stream.of(effect)).collect(Collectors.joining(" "));
+    return new Finding(
+        code, level, subject, tag, what, all, action, forget, command, hosts, names, details);
   }
 
   public Finding about(Collection<String> nodes) {

@@ -11,6 +11,7 @@ public enum ProblemCode {
   HOST_SUSPECT(Scope.RING),
   HOST_STALLING(Scope.RING),
   HOST_DRAINED(Scope.RING),
+  MAINTENANCE_OVERDUE(Scope.RING),
   INSTANCE_FAILING(Scope.RING),
   CLOCK_WRONG(Scope.RING),
   NO_LEADER(Scope.RING),
@@ -57,12 +58,14 @@ public enum ProblemCode {
   PAIR_SHARES_TARGETS(Scope.NODE),
   TARGETS_UNSCRAPED(Scope.NODE),
   INTERNAL_ERROR(Scope.NODE),
+  DAEMON_CRASHING(Scope.NODE),
 
   // These are only ever notices.
   UNEVEN_LAYOUT(Scope.RING),
   JAVA_REPLACED(Scope.NODE),
   NO_VOTERS(Scope.RING),
   PAUSED(Scope.RING),
+  MAINTENANCE(Scope.RING),
   INFO(Scope.RING);
 
   /** Who tells the hook {@code on_problem}. */

@@ -70,7 +70,7 @@ final class ConfiguredRings {
     node.gossip()
         .ifPresent(
             it -> {
-              it.store().listenToPeers(ConfiguredRings::log);
+              it.store().listenToPeers(peer -> log(peer, members));
               it.store().listenToLiveness(peer -> members.forEach(ring -> ring.refresh(peer)));
               it.store()
                   .listenToReturns(
@@ -100,10 +100,23 @@ final class ConfiguredRings {
     return partitionRings;
   }
 
-  private static void log(Peer peer) {
+  /** The rings tell of a peer that has instances. */
+  private static void log(Peer peer, List<RingMember> rings) {
+    boolean isInRing =
+        rings.stream()
+            .flatMap(it -> it.ring().instances().stream())
+            .anyMatch(it -> it.desc().origin().node().equals(peer.id()));
+    String change =
+        switch (peer.state()) {
+          case ALIVE -> "answers";
+          case SUSPECT -> "isn't answering";
+          case DEAD -> "is down";
+          case LEFT -> "has left";
+        };
     LOG.log(
-        Level.INFO,
-        "peer name={0} address={1} state={2}",
+        isInRing ? Level.DEBUG : Level.INFO,
+        "The daemon {1} {0}. peer={1} address={2} state={3}",
+        change,
         peer.id().name(),
         peer.address(),
         peer.state().name().toLowerCase(Locale.ROOT));

@@ -32,6 +32,7 @@ import io.ringdaemon.time.internal.Ticket;
 import io.ringdaemon.web.Build;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.GossipStatus;
+import io.ringdaemon.web.HostPlans;
 import io.ringdaemon.web.KeyStatus;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
@@ -79,6 +80,7 @@ public final class Daemon implements Service {
   private volatile Map<String, PartitionRuntime> partitionRings;
   private final ApplicationRings applications; // a ring of daemons hides one of the same name
   private final List<Feature> features;
+  private final HostPlans plans;
   private final SharedSummaries summaries;
   private final Reloads reloads;
   private final NodeProblems problems;
@@ -102,6 +104,7 @@ public final class Daemon implements Service {
       Map<String, PartitionRuntime> partitionRings,
       ApplicationRings applications,
       List<Feature> features,
+      HostPlans plans,
       HttpCredentials credentials,
       StoreCredentials storeCredentials,
       Machine machine,
@@ -112,6 +115,7 @@ public final class Daemon implements Service {
     this.partitionRings = partitionRings;
     this.applications = applications;
     this.features = features;
+    this.plans = plans;
     this.summaries = new SharedSummaries(this::summaries, node.threads());
     this.reloads =
         new Reloads(config, node, this::rings, applications, credentials, storeCredentials);
@@ -277,7 +281,8 @@ public final class Daemon implements Service {
             .toList(),
         partitionRings.values().stream().map(PartitionRuntime::status).toList(),
         MemberViews.of(node, rings.values()),
-        new Snapshot.Summaries(summaries));
+        new Snapshot.Summaries(summaries),
+        plans);
   }
 
   private List<Feature.Summary> summaries() {
@@ -303,14 +308,15 @@ public final class Daemon implements Service {
         config().memberlist().clusterLabel(),
         node.world().now(),
         secondDaemon(),
-        problems.find(sharedNames),
+        problems.find(sharedNames, plans.isLastHost()),
         notReady());
   }
 
   private String secondDaemon() {
     boolean alone =
-        !config().memberlist().looksForPeers()
-            && node.gossip().filter(it -> it.mesh().peers().isEmpty()).isPresent();
+        plans.isLastHost()
+            || (!config().memberlist().looksForPeers()
+                && node.gossip().filter(it -> it.mesh().peers().isEmpty()).isPresent());
     return alone
         ? SecondDaemon.command(
             config(),
@@ -595,7 +601,7 @@ public final class Daemon implements Service {
 
   private void stop() {
     parts.stop();
-    LOG.log(Level.INFO, "stopped node={0}", node.self().name());
+    LOG.log(Level.INFO, "The daemon has stopped. node={0}", node.self().name());
     stopped.complete(null);
   }
 

@@ -113,7 +113,7 @@ final class DiscoveredPartitions {
     }
     LOG.log(
         Level.INFO,
-        "found partition_ring={0} key={1} ring={2}",
+        "A partition ring was found. partition_ring={0} key={1} ring={2}",
         place.ring(),
         place.key(),
         chosen.isEmpty() ? "unknown" : instances.ring().name());

@@ -122,7 +122,7 @@ final class Discovery {
     daemon.add(name, ring);
     LOG.log(
         Level.INFO,
-        "found ring={0} key={1} auto_forget={2}",
+        "A ring was found. ring={0} key={1} auto_forget={2}",
         name,
         key,
         node.config().autoForgets(name));

@@ -177,7 +177,7 @@ final class GossipView {
     if (known.isEmpty()) {
       return CompletableFuture.completedFuture(false);
     }
-    LOG.log(Level.INFO, "key deleted key={0} by={1}", key, actor);
+    LOG.log(Level.INFO, "A key was deleted. key={0} by={1}", key, actor);
     return store.delete(known.get().key()).thenApply(done -> true);
   }
 }

@@ -36,10 +36,15 @@ final class NodeProblems {
     hiddenRings = why;
   }
 
-  /** {@code sharedNames}: rings of daemons for whose names applications have registered too. */
-  List<Finding> find(List<String> sharedNames) {
+  /**
+   * Finds them.
+   *
+   * @param sharedNames rings of daemons for whose names applications have registered too
+   * @param isLastHost the other host has left for good, so no seed is expected to answer
+   */
+  List<Finding> find(List<String> sharedNames, boolean isLastHost) {
     List<Finding> found = new ArrayList<>();
-    node.gossip().ifPresent(it -> found.addAll(it.findings()));
+    node.gossip().ifPresent(it -> found.addAll(it.findings(!isLastHost)));
     for (String text : rotation.map(RotationWatch::alerts).orElse(List.of())) {
       found.add(
           PlainProblems.critical(

@@ -94,7 +94,7 @@ public final class Reloads {
     awaitRestart = change.left();
     LOG.log(
         Level.INFO,
-        "reloaded changed_options={0}",
+        "The configuration was reloaded. changed_options={0}",
         change.taken().isEmpty() ? "none" : String.join(",", change.taken()));
     if (!change.left().isEmpty()) {
       LOG.log(Level.WARNING, "only a restart changes {0}", String.join(",", change.left()));

@@ -9,6 +9,7 @@ import io.ringdaemon.daemon.hooks.ProblemHooks;
 import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.daemon.peers.StorePeerWarnings;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
+import io.ringdaemon.daemon.runtime.Deaths;
 import io.ringdaemon.daemon.runtime.EtcdClusters;
 import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.KeptFileWarnings;
@@ -22,6 +23,7 @@ import io.ringdaemon.daemon.runtime.RivalLeaders;
 import io.ringdaemon.daemon.runtime.StoreWarnings;
 import io.ringdaemon.daemon.runtime.Stores;
 import io.ringdaemon.feature.dns.Dns;
+import io.ringdaemon.feature.drain.Absences;
 import io.ringdaemon.feature.drain.Drain;
 import io.ringdaemon.feature.hosts.HostChanges;
 import io.ringdaemon.feature.jobs.Jobs;
@@ -46,12 +48,12 @@ import io.ringdaemon.web.http.Gate;
 import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.Timers;
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -73,7 +75,8 @@ public final class Startup {
                   ApplicationRingCodec.INSTANCE,
                   RingValue.POOLS.codec(),
                   PartitionRingCodec.INSTANCE,
-                  ElectedReplicasCodec.INSTANCE))
+                  ElectedReplicasCodec.INSTANCE,
+                  Absences.CODEC))
           .toList();
 
   private final DaemonConfig first; // as of the start
@@ -84,7 +87,7 @@ public final class Startup {
   private final Machine machine;
   private final Threads threads;
   private final Loop loop;
-  private final List<Feature> features = new ArrayList<>();
+  private final List<Feature> features = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Daemon> started = new CompletableFuture<>();
 
   private Startup(DaemonConfig config, Function<Metrics, Machine> machines) {
@@ -113,7 +116,7 @@ public final class Startup {
       Daemon daemon = startup.startParts(bootstrap);
       LOG.log(
           Level.INFO,
-          "started node={0} http={1} gossip={2} rings={3} page={4}/ring",
+          "The daemon has started. node={0} http={1} gossip={2} rings={3} page={4}/ring",
           config.nodeName(),
           daemon.httpAddress(),
           daemon.gossipAddress(),
@@ -151,6 +154,7 @@ public final class Startup {
 
     // Features that need no ring come first: if one can't start, no instance has registered yet.
     run(new KeptFileWarnings(node));
+    run(new Deaths(node));
     run(Pairs.start(node, stores, PairsFile.choose(node)));
     Optional<StoreSearch> search = StoreSearch.start(node, stores);
     search.ifPresent(this::run);
@@ -161,13 +165,19 @@ public final class Startup {
     Map<String, RingRuntime> rings = configured.createRings(node);
     ApplicationRings applications = node.create(() -> new ApplicationRings(node));
     // Before any ring starts, so that a drained instance never gets keys.
-    run(Drain.start(node, rings, applications, features));
+    Drain drain = Drain.start(node, rings, applications, features);
+    run(drain);
     var partitionRings = node.create(() -> configured.startPartitionRings(node, rings));
     RefusedJobs refusedJobs = new RefusedJobs(loop::nanoTime, first.server().httpListenAddress());
-    startRings(node, rings, applications, refusedJobs);
+    startRings(node, rings, applications, refusedJobs, drain);
     var hooks =
         new ProblemHooks(
-            node.world(), node.hooks(), metrics, () -> current().onProblem(), HttpFront.url(node));
+            node.world(),
+            node.hooks(),
+            metrics,
+            new CheckedLines(dataDir, dataDir.resolve("alarms")),
+            () -> current().onProblem(),
+            HttpFront.url(node));
     run(hooks);
 
     Daemon daemon =
@@ -180,6 +190,7 @@ public final class Startup {
                     partitionRings,
                     applications,
                     features,
+                    drain.plans(),
                     credentials,
                     stores.credentials(),
                     machine,
@@ -216,7 +227,7 @@ public final class Startup {
             DataDir::close);
     HostChanges.refuseRetired(dataDir);
     if (dataDir.trouble().isEmpty()) {
-      LOG.log(Level.INFO, "data_dir={0}", dataDir);
+      LOG.log(Level.INFO, "The data directory is open. data_dir={0}", dataDir);
     } else {
       LOG.log(
           Level.WARNING,
@@ -269,7 +280,8 @@ public final class Startup {
       NodeContext node,
       Map<String, RingRuntime> rings,
       ApplicationRings applications,
-      RefusedJobs refusedJobs) {
+      RefusedJobs refusedJobs,
+      Drain drain) {
     run(new LoneGossip(node, rings.values()));
     run(node.create(() -> RivalLeaders.start(node, rings.values())));
     rings.values().forEach(ring -> PausedWork.watch(node, ring.store()).ifPresent(this::run));
@@ -292,6 +304,11 @@ public final class Startup {
     loop.execute(() -> rings.values().forEach(ring -> ring.member().start()));
     run(Targets.start(node, rings));
     run(Registrations.start(node, applications));
-    run(HostChanges.start(node, rings, () -> threads.await(started).reloads().reloadOnRequest()));
+    run(
+        HostChanges.start(
+            node,
+            rings,
+            drain::onRetirement,
+            () -> threads.await(started).reloads().reloadOnRequest()));
   }
 }

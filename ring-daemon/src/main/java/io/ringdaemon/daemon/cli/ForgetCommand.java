@@ -38,7 +38,7 @@ import tools.jackson.databind.node.ObjectNode;
     description = {
       "Remove an instance that isn't coming back",
       "",
-      "Instances that are still running rejoin immediately."
+      "Instances that are still running rejoin immediately. Also ends the maintenance of a host with that name."
     },
     footer = {
       "",
@@ -187,6 +187,12 @@ final class ForgetCommand extends ClientCommand {
       }
     }
     progress.clear();
+    for (String id : ids) {
+      if (daemon.change("DELETE", "/api/v1/maintenance/" + PercentEncoding.encode(id), null).ok()) {
+        forgotten.addMaintenance(id);
+        absent.remove(id);
+      }
+    }
     if (allRings) {
       for (String id : ids) {
         if (failures.addAll(leftElsewhere(daemon, id))) {
@@ -256,6 +262,11 @@ final class ForgetCommand extends ClientCommand {
     void add(String ring, String id) {
       json.withArray("/forgotten").addObject().put("ring", ring).put("id", id);
       lines.add(Printable.text("Forgot " + id + " in the ring \"" + ring + "\"."));
+    }
+
+    void addMaintenance(String host) {
+      json.withArray("/maintenanceEnded").add(host);
+      lines.add(Printable.text("Ended the maintenance of " + host + "."));
     }
 
     /** Some rings failed, so an empty list doesn't mean that all is well. */

@@ -1,11 +1,16 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.ClientCommand;
+import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.JsonTree;
 import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.text.Printable;
+import java.time.Duration;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
 /** {@code status}: what the pages say about this node and its rings. */
@@ -17,12 +22,24 @@ import tools.jackson.databind.JsonNode;
       "Examples:",
       "  ring-daemon status",
       "  ring-daemon status -o json",
+      "  ring-daemon status --test-message",
       "",
       "Exit codes: 0 healthy, 1 there are problems, 2 wrong usage, 3 can't reach the daemon"
     })
 final class StatusCommand extends ClientCommand {
+  /** The longest timeout of a hook. */
+  private static final Duration HOOK_TIME = Duration.ofMinutes(10);
+
+  @Option(
+      names = "--test-message",
+      description = "Send a test through this daemon's on_problem hooks, and print each answer.")
+  private boolean testMessage;
+
   @Override
   protected int ask(DaemonClient daemon) {
+    if (testMessage) {
+      return sendTest(daemon);
+    }
     JsonNode health = daemon.get("/api/v1/health").orFail().body();
     if (json()) {
       printJson(health);
@@ -40,9 +57,35 @@ final class StatusCommand extends ClientCommand {
     return Table.field(health, "status").equals("healthy") ? ExitCode.OK : ExitCode.NO;
   }
 
+  private int sendTest(DaemonClient daemon) {
+    Answer answer =
+        daemon.changeOnceWithin(
+            "POST", "/api/v1/problem-hooks/test", JsonTree.NODES.objectNode(), HOOK_TIME);
+    if (answer.absent()) {
+      throw new CommandFailure(ExitCode.NO, "This daemon is too old to send a test message.");
+    }
+    JsonNode hooks = answer.orFail().body().path("hooks");
+    if (json()) {
+      printJson(answer.body());
+    } else {
+      hooks.forEach(
+          it ->
+              out()
+                  .println(
+                      Printable.text(Table.field(it, "hook") + ": " + Table.field(it, "answer"))));
+    }
+    return hooks.valueStream().allMatch(it -> it.path("ok").asBoolean(false))
+        ? ExitCode.OK
+        : ExitCode.NO;
+  }
+
   private void printProblems(String where, JsonNode problems) {
     for (JsonNode problem : problems) {
-      out().println(Printable.text(where + ": " + Table.field(problem, "what")));
+      String source = Table.field(problem, "source");
+      out()
+          .println(
+              Printable.text(
+                  (source.isEmpty() ? where : source) + ": " + Table.field(problem, "what")));
       for (String more : new String[] {"effect", "action"}) {
         String text = Table.field(problem, more);
         if (!text.isEmpty()) {

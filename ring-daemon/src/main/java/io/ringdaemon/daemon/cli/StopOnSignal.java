@@ -82,11 +82,12 @@ final class StopOnSignal {
     if (first == null) {
       // Whatever hangs: a pipe that nobody reads stops every thread that logs.
       FatalError.exitWithin(Duration.ofSeconds(MAX_LEAVE_SECONDS + 1), code);
-      LOG.log(Level.INFO, "{0} signal={1}", restart ? "restarting" : "leaving", name);
+      LOG.log(
+          Level.INFO, "The daemon is {0}. signal={1}", restart ? "restarting" : "leaving", name);
       leave(daemon.join(), restart, code);
     } else if (now - first > TimeUnit.SECONDS.toNanos(1)) {
       FatalError.exitWithin(Duration.ofMillis(500), code);
-      LOG.log(Level.WARNING, "ending at once signal={0}", name);
+      LOG.log(Level.WARNING, "The daemon is ending at once. signal={0}", name);
       Runtime.getRuntime().halt(code);
     }
   }

@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.hooks;
 
 import io.ringdaemon.daemon.config.HookConfig;
+import io.ringdaemon.daemon.disk.CheckedLines;
 import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.time.PeriodicTask;
@@ -13,11 +14,15 @@ import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.Service;
 import io.ringdaemon.web.Snapshot;
+import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.health.ProblemList;
+import io.ringdaemon.web.http.HttpProblem;
+import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
@@ -32,8 +38,8 @@ import java.util.function.Supplier;
  * each hook's {@link ProblemTracker} for a message. A hook that fails is tried again after growing
  * pauses, and is a problem itself until then.
  *
- * <p><b>Not guaranteed:</b> a message about the end of a problem. Only the daemon that has
- * announced a problem knows that, and it forgets it when it stops.
+ * <p><b>Not guaranteed:</b> a message about the end of a problem if the daemon that has announced
+ * it never returns, or loses its {@link OpenAlarms}.
  *
  * <p><b>Threading:</b> one round at a time, off the loop. Each hook runs in a thread of its own, so
  * one that hangs delays no other. Without hooks there is no thread.
@@ -43,19 +49,25 @@ public final class ProblemHooks implements Feature {
   private static final String OPTION = "on_problem";
   private static final Duration INTERVAL = Duration.ofSeconds(2);
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(30);
-  private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
 
+  private record Tested(List<Hook> hooks) {
+    private record Hook(String hook, boolean ok, String answer) {}
+  }
+
+  private final AtomicBoolean isTesting = new AtomicBoolean();
   private final World world;
   private final Metrics metrics;
   private final Supplier<List<HookConfig>> configured;
   private final String url;
   private final Map<HookConfig, Receiver> receivers = new ConcurrentHashMap<>();
+  private final OpenAlarms alarms;
   private final HookRun runner;
   private final ExecutorService rounds;
   private CompletableFuture<Void> round = CompletableFuture.completedFuture(null); // of the loop
 
   /**
-   * Any thread.
+   * Reads {@code file}, so it blocks.
    *
    * @param configured a reload may change them
    * @param url of this daemon's pages, for the links to runbooks
@@ -64,8 +76,10 @@ public final class ProblemHooks implements Feature {
       World world,
       HookRun runner,
       Metrics metrics,
+      CheckedLines file,
       Supplier<List<HookConfig>> configured,
       String url) {
+    this.alarms = new OpenAlarms(file);
     this.runner = runner;
     this.rounds = runner.threads().start("problems");
     this.world = world;
@@ -97,14 +111,21 @@ public final class ProblemHooks implements Feature {
     hooks.forEach(hook -> receivers.computeIfAbsent(hook, Receiver::new));
     Snapshot now = daemon.snapshot();
     Collection<ProblemReport> present = ProblemReport.of(now, ProblemList.of(now, daemon.gossip()));
-    receivers.values().forEach(receiver -> receiver.update(present, now.node()));
+    receivers.values().forEach(receiver -> receiver.update(present, now));
+    saveAlarms();
+  }
+
+  private void saveAlarms() {
+    Map<HookConfig, List<ProblemReport>> open = new HashMap<>();
+    receivers.forEach((hook, receiver) -> open.put(hook, receiver.open()));
+    alarms.save(open);
   }
 
   /** One hook, and what it has been told. Its thread and the rounds take turns by its lock. */
   private final class Receiver {
     private final HookConfig hook;
     private final ExecutorService thread = runner.threads().start("hooks-of-problems");
-    private final ProblemTracker tracker = new ProblemTracker();
+    private final ProblemTracker tracker;
     private final Backoff pauses = new Backoff(runner.threads().chance(), FIRST_PAUSE, MAX_PAUSE);
     private boolean isRunning;
     private long notBefore = world.nanoTime();
@@ -112,21 +133,33 @@ public final class ProblemHooks implements Feature {
 
     Receiver(HookConfig hook) {
       this.hook = hook;
+      this.tracker = new ProblemTracker(alarms.take(hook));
     }
 
-    synchronized void update(Collection<ProblemReport> present, NodeStatus node) {
-      tracker.update(present, INTERVAL);
+    synchronized List<ProblemReport> open() {
+      return tracker.open();
+    }
+
+    /** A hook that works again needn't hear that it has failed. It hears what it has missed. */
+    private boolean isAboutItself(ProblemReport report) {
+      return failure.map(ProblemHooks::failed).filter(report.finding()::equals).isPresent();
+    }
+
+    synchronized void update(Collection<ProblemReport> present, Snapshot now) {
+      boolean isInformed = now.node().notReady().isEmpty() && !ProblemReport.lacksLeader(now);
+      tracker.update(
+          present.stream().filter(it -> !isAboutItself(it)).toList(), INTERVAL, isInformed);
       if (!isRunning && !thread.isShutdown() && world.nanoTime() - notBefore >= 0) {
         Optional<ProblemTracker.Message> message = tracker.next();
         isRunning = message.isPresent();
-        message.ifPresent(it -> thread.execute(() -> deliver(it, node)));
+        message.ifPresent(it -> thread.execute(() -> deliver(it, now)));
       }
     }
 
-    private void deliver(ProblemTracker.Message message, NodeStatus node) {
+    private void deliver(ProblemTracker.Message message, Snapshot now) {
       Result result = new Result(Result.Kind.FAILED, "internal error, see the log");
       try {
-        ProblemEvent event = ProblemEvent.of(message, node, url);
+        ProblemEvent event = ProblemEvent.of(message, now, url);
         long began = world.nanoTime();
         result = runner.run(hook, event.environment(), event.body());
         Hooks.count(metrics, "", OPTION, result, world.nanoTime() - began);
@@ -138,6 +171,7 @@ public final class ProblemHooks implements Feature {
       } finally {
         onResult(message, result);
       }
+      saveAlarms();
     }
 
     private synchronized void onResult(ProblemTracker.Message message, Result result) {
@@ -153,21 +187,23 @@ public final class ProblemHooks implements Feature {
     }
   }
 
+  private static Finding failed(String line) {
+    return new Finding(
+        ProblemCode.HOOK_FAILED,
+        Finding.Level.WARNING,
+        "hook failed",
+        "A hook has failed: " + line + ".",
+        "Its receiver isn't told of problems.",
+        "Repair the receiver, or correct the hook and reload. The daemon keeps trying.");
+  }
+
   @Override
   public Optional<Summary> summary() {
     List<Finding> failures =
         receivers.values().stream()
             .flatMap(it -> it.failure.stream())
             .sorted()
-            .map(
-                line ->
-                    new Finding(
-                        ProblemCode.HOOK_FAILED,
-                        Finding.Level.WARNING,
-                        "hook failed",
-                        "A hook has failed: " + line + ".",
-                        "Its receiver isn't told of problems.",
-                        "Repair the receiver, or correct the hook and reload. The daemon keeps trying."))
+            .map(ProblemHooks::failed)
             .toList();
     return failures.isEmpty()
         ? Optional.empty()
@@ -175,7 +211,31 @@ public final class ProblemHooks implements Feature {
   }
 
   @Override
-  public void routes(Router router, DaemonState state) {}
+  public void routes(Router router, DaemonState state) {
+    router.post("/api/v1/problem-hooks/test", request -> test(state.snapshot().node()));
+  }
+
+  private CompletionStage<Response> test(NodeStatus node) {
+    List<HookConfig> hooks = configured.get();
+    if (hooks.isEmpty()) {
+      throw new HttpProblem(
+          409, "This daemon has no on_problem hook. Add one and reload, see docs/problems.md.");
+    }
+    if (!isTesting.compareAndSet(false, true)) {
+      throw new HttpProblem(409, "Another test message is being sent.");
+    }
+    ProblemEvent event = ProblemEvent.test(node, url);
+    return CompletableFuture.supplyAsync(
+            () ->
+                Json.response(200, new Tested(hooks.stream().map(it -> test(it, event)).toList())),
+            runner.threads().each("test-message"))
+        .whenComplete((done, failure) -> isTesting.set(false));
+  }
+
+  private Tested.Hook test(HookConfig hook, ProblemEvent event) {
+    Result result = runner.run(hook, event.environment(), event.body());
+    return new Tested.Hook(hook.label(), result.ok(), result.text());
+  }
 
   /** On the loop, so that no round begins after it. */
   @Override

@@ -9,21 +9,22 @@ import io.ringdaemon.web.Snapshot;
 import io.ringdaemon.web.health.ProblemList;
 import io.ringdaemon.web.health.ProblemList.Problem;
 import io.ringdaemon.web.health.ProblemList.Source;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A warning or worse, as the hook {@code on_problem} sees it.
  *
  * @param what of the finding, unless that is about several subjects
  * @param isOurs whether this daemon is the one that reports it now
+ * @param kinds the ways in which work fails, such as "failing" and "crashing workers"
  */
-record ProblemReport(String subject, String what, Finding finding, boolean isOurs) {
+record ProblemReport(
+    String subject, String what, Finding finding, boolean isOurs, Set<String> kinds) {
   /** How many daemons report the problems of a ring while no leader does. */
   private static final int DEPUTIES = 3;
 
@@ -33,73 +34,90 @@ record ProblemReport(String subject, String what, Finding finding, boolean isOur
   /** Says which reports are about the same problem, although its text changes. */
   record Key(ProblemCode code, String subject) {}
 
+  ProblemReport(String subject, String what, Finding finding, boolean isOurs) {
+    this(subject, what, finding, isOurs, kindOf(finding));
+  }
+
+  /** The tag without its count. */
+  private static Set<String> kindOf(Finding finding) {
+    return EndReason.OF_WORK.contains(finding.code())
+        ? Set.of(finding.tag().replaceAll("[0-9,]", "").strip())
+        : Set.of();
+  }
+
   Key key() {
     return new Key(finding.code(), subject);
   }
 
   /** One for each key. A host that is down in several rings is reported for the first of them. */
   static Collection<ProblemReport> of(Snapshot now, ProblemList list) {
-    Set<String> down = list.downHosts();
+    Set<String> planned = now.plans().maintenance().keySet();
+    Set<String> away = list.downHosts();
+    away.addAll(planned);
     boolean isDeputy = isDeputy(now);
-    boolean lacksLeader =
-        now.rings().stream().anyMatch(it -> it.needsLeader() && it.leader().isEmpty());
+    boolean lacksLeader = lacksLeader(now);
     Map<Key, ProblemReport> reports = new LinkedHashMap<>();
     for (Problem problem : list.problems().filter(it -> it.finding().isWarning()).toList()) {
       Finding finding = problem.finding();
       boolean isOurs =
-          !isConsequence(finding, down)
+          !isConsequence(finding, away, planned)
               && !(lacksLeader && repeatsMissingLeader(problem))
               && (finding.code().scope() == ProblemCode.Scope.NODE
                   || ledRing(now, problem).map(RingStatus::selfLeads).orElse(isDeputy));
-      split(problem, isOurs)
-          .forEach(it -> reports.merge(it.key(), it, ProblemReport::moreImportant));
+      for (String subject : problem.subjects().stream().limit(MAX_NAMES).toList()) {
+        boolean isHost =
+            finding.code() == ProblemCode.HOST_DOWN && finding.hosts().contains(subject);
+        String what = isHost && finding.hosts().size() > 1 ? subject + " is down." : finding.what();
+        var report =
+            new ProblemReport(
+                subject, what, finding, isOurs && !(isHost && planned.contains(subject)));
+        reports.merge(report.key(), report, ProblemReport::merged);
+      }
     }
     return reports.values();
   }
 
-  private ProblemReport moreImportant(ProblemReport later) {
-    boolean counts = later.isOurs && finding.code() != ProblemCode.HOST_DOWN;
-    return counts && (!isOurs || later.isWorseThan(this)) ? later : this;
+  static boolean lacksLeader(Snapshot now) {
+    return now.rings().stream().anyMatch(it -> it.needsLeader() && it.leader().isEmpty());
+  }
+
+  /** The more important of two reports with one key. Its text names both. */
+  private ProblemReport merged(ProblemReport later) {
+    if (!later.isOurs || finding.code() == ProblemCode.HOST_DOWN) {
+      return this;
+    }
+    if (!isOurs) {
+      return later;
+    }
+    String both = what.contains(later.what) ? what : what + " " + later.what;
+    boolean isGraver = later.finding.level().compareTo(finding.level()) > 0;
+    return new ProblemReport(subject, both, isGraver ? later.finding : finding, true, kinds)
+        .withKindsOf(later);
+  }
+
+  ProblemReport withKindsOf(ProblemReport other) {
+    Set<String> all = new TreeSet<>(kinds);
+    all.addAll(other.kinds);
+    return new ProblemReport(subject, what, finding, isOurs, all);
   }
 
   /** A host that is down gets no worse: its level only follows the other hosts. */
   boolean isWorseThan(ProblemReport other) {
     return finding.code() != ProblemCode.HOST_DOWN
-        && finding.level().compareTo(other.finding.level()) > 0;
+        && (finding.level().compareTo(other.finding.level()) > 0
+            || !other.kinds.containsAll(kinds));
   }
 
   /**
-   * Each host that is down and each listed name is a problem of its own. Otherwise the first would
-   * hide all later ones.
+   * What an absent host costs needs no message of its own, unless that is the leader. Work that
+   * should have moved by now names no host, so it is reported.
    */
-  private static List<ProblemReport> split(Problem problem, boolean isOurs) {
-    Finding finding = problem.finding();
-    if (!finding.names().isEmpty()) {
-      return finding.names().stream()
-          .limit(MAX_NAMES)
-          .map(name -> new ProblemReport(name, finding.what(), finding, isOurs))
-          .toList();
-    }
-    if (finding.code() != ProblemCode.HOST_DOWN || finding.hosts().isEmpty()) {
-      return List.of(new ProblemReport(problem.subject(), finding.what(), finding, isOurs));
-    }
-    List<ProblemReport> hosts = new ArrayList<>();
-    for (String host : finding.hosts().stream().sorted().toList()) {
-      String subject = host.isEmpty() ? problem.subject() : host;
-      boolean isOneOfMany = !host.isEmpty() && finding.hosts().size() > 1;
-      hosts.add(
-          new ProblemReport(
-              subject, isOneOfMany ? host + " is down." : finding.what(), finding, isOurs));
-    }
-    return hosts;
-  }
-
-  /** What a dead host costs needs no message of its own, unless that is the leader. */
-  private static boolean isConsequence(Finding finding, Set<String> down) {
-    return finding.code() != ProblemCode.HOST_DOWN
-        && finding.code() != ProblemCode.NO_LEADER
-        && !finding.hosts().isEmpty()
-        && down.containsAll(finding.hosts());
+  private static boolean isConsequence(Finding finding, Set<String> away, Set<String> planned) {
+    return switch (finding.code()) {
+      case HOST_DOWN, NO_LEADER -> false;
+      case TOO_FEW_REPLICAS -> !planned.isEmpty() && finding.level() == Finding.Level.WARNING;
+      default -> !finding.hosts().isEmpty() && away.containsAll(finding.hosts());
+    };
   }
 
   private static boolean repeatsMissingLeader(Problem problem) {

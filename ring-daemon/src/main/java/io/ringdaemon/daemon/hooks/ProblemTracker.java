@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.hooks;
 
+import io.ringdaemon.web.ProblemCode;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -10,9 +11,13 @@ import java.util.Optional;
 
 /**
  * Decides which messages one hook of {@code on_problem} gets, and when. A problem is announced once
- * it has lasted, and again if it becomes critical. Its end is announced only to a hook that has
- * heard of it. Nothing is queued: each message is made from the problems as they are then, so a
- * hook that was unreachable gets no backlog.
+ * it has lasted, and again if it becomes critical or work fails in another way. Its end is
+ * announced only to a hook that has heard of it. A problem that was due and ended before the hook
+ * could be told gets one message, about its end. Nothing else is queued: each message is made from
+ * the problems as they are then.
+ *
+ * <p>Not knowing is no repair. A problem of work doesn't end while there is no leader, and one from
+ * before a restart only once the daemon has been ready, with a leader, for {@link #LASTING}.
  *
  * <p>Time passes only in {@link #update}, so a daemon that wakes from a pause doesn't take the
  * problems of that moment for lasting ones.
@@ -47,8 +52,9 @@ final class ProblemTracker {
    *
    * @param problems the worst first; never empty
    * @param round differs between two occurrences of a problem, but not between two attempts
+   * @param missed it tells of ends whose starts the hook has never got
    */
-  record Message(boolean ended, List<ProblemReport> problems, long round) {}
+  record Message(boolean ended, List<ProblemReport> problems, long round, boolean missed) {}
 
   private static final class Tracked {
     ProblemReport latest;
@@ -57,6 +63,8 @@ final class ProblemTracker {
     Duration lasted = Duration.ZERO; // while it was this daemon's to report
     Duration gone = Duration.ZERO; // zero while it is there
     boolean isAnnounced; // and its end isn't
+    boolean isOwed; // it was due, and the hook hasn't heard of it
+    boolean isInherited; // announced by an earlier process
     int announcements;
 
     Tracked(ProblemReport first) {
@@ -71,24 +79,52 @@ final class ProblemTracker {
 
     boolean isDue(boolean ended) {
       return ended
-          ? isAnnounced && hasEnded()
+          ? (isAnnounced || isOwed) && hasEnded()
           : (!isAnnounced || latest.isWorseThan(sent))
               && gone.isZero()
               && latest.isOurs()
-              && lasted.compareTo(LASTING) >= 0;
+              && (lasted.compareTo(LASTING) >= 0 || hasLasted());
+    }
+
+    /** A daemon that keeps crashing may never run for long enough. */
+    boolean hasLasted() {
+      return latest.finding().code() == ProblemCode.DAEMON_CRASHING;
     }
 
     boolean canBeForgotten() {
-      return !isAnnounced && gone.compareTo(announcements == 0 ? QUIET : MEMORY) >= 0;
+      return !isAnnounced && !isOwed && gone.compareTo(announcements == 0 ? QUIET : MEMORY) >= 0;
     }
   }
 
   private final Map<ProblemReport.Key, Tracked> problems = new LinkedHashMap<>();
   private Duration debt = Duration.ZERO; // each message adds PACE, and time pays it off
   private long round;
+  private Duration informed =
+      Duration.ZERO; // for how long the daemon has been ready, with a leader
 
-  /** {@code present}: all warnings that this daemon sees, {@code elapsed} after the last call. */
-  void update(Collection<ProblemReport> present, Duration elapsed) {
+  /** {@code open}: what an earlier process of this daemon has announced to the hook. */
+  ProblemTracker(List<ProblemReport> open) {
+    for (ProblemReport report : open) {
+      Tracked tracked = new Tracked(report);
+      tracked.isAnnounced = true;
+      tracked.isInherited = true;
+      tracked.announcements = 1;
+      problems.put(report.key(), tracked);
+    }
+  }
+
+  /** The problems whose end the hook must still be told. */
+  List<ProblemReport> open() {
+    return problems.values().stream().filter(it -> it.isAnnounced).map(it -> it.sent).toList();
+  }
+
+  /**
+   * Takes all warnings that this daemon sees, {@code elapsed} after the last call.
+   *
+   * @param isInformed whether the daemon is ready, and sees a leader
+   */
+  void update(Collection<ProblemReport> present, Duration elapsed, boolean isInformed) {
+    informed = isInformed ? informed.plus(elapsed) : Duration.ZERO;
     round++;
     debt = debt.compareTo(elapsed) > 0 ? debt.minus(elapsed) : Duration.ZERO;
     Map<ProblemReport.Key, ProblemReport> unknown = new LinkedHashMap<>();
@@ -96,10 +132,10 @@ final class ProblemTracker {
     problems.forEach(
         (key, tracked) -> {
           ProblemReport report = unknown.remove(key);
-          if (report == null) {
-            tracked.gone = tracked.gone.plus(elapsed);
-          } else {
+          if (report != null) {
             see(tracked, report, elapsed);
+          } else if (canTellEnd(tracked)) {
+            tracked.gone = tracked.gone.plus(elapsed);
           }
         });
     problems.values().removeIf(Tracked::canBeForgotten);
@@ -112,8 +148,17 @@ final class ProblemTracker {
     }
   }
 
+  private boolean canTellEnd(Tracked tracked) {
+    if (tracked.isInherited) {
+      return informed.compareTo(LASTING) >= 0;
+    }
+    return !tracked.isAnnounced
+        || !informed.isZero()
+        || !EndReason.OF_WORK.contains(tracked.latest.finding().code());
+  }
+
   private void see(Tracked tracked, ProblemReport report, Duration elapsed) {
-    if (!tracked.isAnnounced && tracked.hasEnded()) {
+    if (!tracked.isAnnounced && !tracked.isOwed && tracked.hasEnded()) {
       tracked.lasted = Duration.ZERO;
       tracked.began = round;
     } else if (report.isOurs()) {
@@ -124,19 +169,21 @@ final class ProblemTracker {
     }
     tracked.latest = report;
     tracked.gone = Duration.ZERO;
+    tracked.isInherited &= informed.compareTo(LASTING) < 0;
+    tracked.isOwed |= !tracked.isAnnounced && tracked.isDue(false);
   }
 
   /** The message to send now. It is due again until {@link #onDelivered} is called. */
   Optional<Message> next() {
     return debt.compareTo(PACE.multipliedBy(BURST - 1)) > 0
         ? Optional.empty()
-        : due(false).or(() -> due(true));
+        : due(false, false).or(() -> due(true, false)).or(() -> due(true, true));
   }
 
-  private Optional<Message> due(boolean ended) {
+  private Optional<Message> due(boolean ended, boolean missed) {
     List<Tracked> due =
         problems.values().stream()
-            .filter(it -> it.isDue(ended))
+            .filter(it -> it.isDue(ended) && (!ended || it.isOwed == missed))
             .sorted(
                 Comparator.comparing(it -> it.latest.finding().level(), Comparator.reverseOrder()))
             .toList();
@@ -146,7 +193,7 @@ final class ProblemTracker {
     boolean isLastOfBurst = debt.compareTo(PACE.multipliedBy(BURST - 2)) > 0;
     List<Tracked> sent = due.size() > MAX_SEPARATE || isLastOfBurst ? due : due.subList(0, 1);
     return Optional.of(
-        new Message(ended, sent.stream().map(it -> it.latest).toList(), sent.get(0).began));
+        new Message(ended, sent.stream().map(it -> it.latest).toList(), sent.get(0).began, missed));
   }
 
   void onDelivered(Message message) {
@@ -154,9 +201,12 @@ final class ProblemTracker {
     for (ProblemReport report : message.problems) {
       // It may have been forgotten while a slow hook ran, but its end is owed now.
       Tracked tracked = problems.computeIfAbsent(report.key(), any -> new Tracked(report));
+      tracked.sent = tracked.isAnnounced ? report.withKindsOf(tracked.sent) : report;
       tracked.announcements += message.ended || tracked.isAnnounced ? 0 : 1;
       tracked.isAnnounced = !message.ended;
-      tracked.sent = report;
+      tracked.isOwed = false;
+      tracked.isInherited = false;
+      tracked.lasted = message.ended ? Duration.ZERO : tracked.lasted;
     }
   }
 }

@@ -29,8 +29,11 @@ record Result(Kind kind, String detail, Duration retryAfter) {
 
   /** For logs and warnings, such as "on_failure mail: failed: exit code 1". */
   String line(String option, HookConfig hook) {
-    return "%s %s: %s%s"
-        .formatted(option, hook.label(), kind.word, detail.isEmpty() ? "" : ": " + detail);
+    return "%s %s: %s".formatted(option, hook.label(), text());
+  }
+
+  String text() {
+    return kind.word + (detail.isEmpty() ? "" : ": " + detail);
   }
 
   boolean ok() {

@@ -262,7 +262,7 @@ public final class StorePeers {
     if (joining.isEmpty()) {
       LOG.log(
           Level.INFO,
-          "joined the mesh ring={0} peers={1}",
+          "This daemon has joined the mesh. ring={0} peers={1}",
           member.ring().name(),
           names(true).size());
     }

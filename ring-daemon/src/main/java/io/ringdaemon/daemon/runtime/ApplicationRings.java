@@ -17,7 +17,6 @@ import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.Changes;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.RingStatus;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -39,7 +38,6 @@ import java.util.function.Consumer;
  * <p><b>Threading:</b> any thread, unless a method says otherwise.
  */
 public final class ApplicationRings {
-  private static final System.Logger LOG = System.getLogger("io.ringdaemon");
 
   /** The elections of applications. */
   public interface Leaders {
@@ -101,13 +99,7 @@ public final class ApplicationRings {
 
   /** These events aren't counted in metrics, because the names of such rings have no bound. */
   private static void log(String ring, Event event) {
-    LOG.log(
-        event.kind().equals("conflict") ? Level.WARNING : Level.INFO,
-        "{0} ring={1} instance={2} {3}",
-        event.kind(),
-        ring,
-        event.instance(),
-        event.text());
+    EventLines.log(ring, "", event);
   }
 
   private void add(ApplicationRing ring) {

@@ -166,7 +166,11 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
       return;
     }
     if (started.isPresent()) {
-      LOG.log(Level.INFO, "{0} belong to ring={1}", kind.title(), chooser.nameOf(ring));
+      LOG.log(
+          Level.INFO,
+          "The {0} belong to the ring {1}. ring={1}",
+          kind.title(),
+          chooser.nameOf(ring));
     }
     RingRuntime runtime = chooser.runtime(ring);
     starting =

@@ -196,7 +196,7 @@ public final class EtcdClusters {
           if (!saveFailed && !it.ids().equals(saved.getOrDefault(ring, Saved.NOTHING).ids())) {
             LOG.log(
                 Level.INFO,
-                "etcd cluster id={0} ring={1}",
+                "This cluster of etcd is the store. id={0} ring={1}",
                 ClusterTrust.text(it.ids().own()),
                 ring);
           }

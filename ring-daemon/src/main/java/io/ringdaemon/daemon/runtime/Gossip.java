@@ -9,6 +9,7 @@ import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.PeersFile;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerMesh;
+import io.ringdaemon.gossip.mesh.peers.Problems;
 import io.ringdaemon.gossip.store.GossipConfig;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.kv.Codec;
@@ -110,9 +111,10 @@ public record Gossip(PeerMesh mesh, GossipKvStore store) {
   }
 
   /** The {@link #problems} for the list of all. Any thread. */
-  public List<Finding> findings() {
+  public List<Finding> findings(boolean needsSeeds) {
     return Stream.concat(
             Stream.concat(mesh.problems().stream(), store.problems().stream())
+                .filter(it -> needsSeeds || !it.startsWith(Problems.NO_SEED))
                 .map(PlainProblems::ofGossip),
             store.clockWarnings().stream()
                 .map(

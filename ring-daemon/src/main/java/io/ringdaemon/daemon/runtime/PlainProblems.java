@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.runtime;
 
 import io.ringdaemon.election.Alert;
+import io.ringdaemon.gossip.mesh.peers.Problems;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.ProblemCode;
@@ -57,6 +58,14 @@ public final class PlainProblems {
   }
 
   static Finding ofGossip(String text) {
+    if (text.endsWith(Problems.DETOUR_WORKS)) {
+      return of(
+          ProblemCode.GOSSIP_FAILING,
+          Level.WARNING,
+          text,
+          "All work goes on while that detour works.",
+          "");
+    }
     return critical(
         ProblemCode.GOSSIP_FAILING,
         text,

@@ -262,16 +262,8 @@ public final class RingRuntime {
 
   static void log(NodeContext node, String ring, Event event) {
     events(node, ring, event.kind()).increment();
-    LOG.log(
-        Set.of("conflict", "settings-differ", "step-down", "hook-failed", "forget-failed")
-                .contains(event.kind())
-            ? Level.WARNING
-            : Level.INFO,
-        "{0} ring={1} instance={2} {3}",
-        event.kind(),
-        ring,
-        event.instance(),
-        event.text());
+    RingConfig options = node.config().rings().get(ring);
+    EventLines.log(ring, options == null ? "" : options.instanceIdOr(node.self().name()), event);
   }
 
   /** This node's part in the ring. Any thread. */

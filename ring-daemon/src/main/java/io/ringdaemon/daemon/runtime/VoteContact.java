@@ -60,6 +60,11 @@ final class VoteContact {
       }
 
       @Override
+      public void request(NodeLife to, String topic, byte[] message) {
+        courier.request(to, topic, message);
+      }
+
+      @Override
       public void receive(String topic, Receiver receiver) {
         courier.receive(
             topic,
@@ -89,7 +94,7 @@ final class VoteContact {
     problem = Optional.empty();
     if (logged) {
       logged = false;
-      LOG.log(Level.INFO, "ring={0} is in contact with its voters again", ring);
+      LOG.log(Level.INFO, "This node is in contact with the voters again. ring={0}", ring);
     }
   }
 
@@ -109,7 +114,7 @@ final class VoteContact {
     problem = Optional.of(text);
     if (!logged && node.world().nanoTime() - started >= MAX_SILENCE.toNanos()) {
       logged = true;
-      LOG.log(Level.WARNING, "ring={0} not ready: {1}", ring, text);
+      LOG.log(Level.WARNING, "This daemon is not ready: {1}. ring={0}", ring, text);
     }
   }
 

@@ -22,6 +22,7 @@ import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.Work;
 import io.ringdaemon.web.api.Gauges;
 import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.http.Access;
@@ -235,6 +236,11 @@ public final class ApplicationElections implements Feature, SnapshotSource {
                     "1 if the leaders' tasks keep returning at once.",
                     it -> it.status() == ApplicationElection.Status.RESTARTING ? 1 : 0)
                 .build());
+  }
+
+  @Override
+  public List<Work> placedWork() {
+    return elections().stream().map(it -> it.view().asWork(Work.Kind.ELECTION)).toList();
   }
 
   @Override

@@ -98,7 +98,10 @@ public final class HostChanges implements Feature {
    * empty text once it is in effect.
    */
   public static Feature start(
-      NodeContext node, Map<String, RingRuntime> rings, Supplier<CompletionStage<String>> reload) {
+      NodeContext node,
+      Map<String, RingRuntime> rings,
+      Supplier<CompletionStage<Void>> onRetirement,
+      Supplier<CompletionStage<String>> reload) {
     Map<String, Vote> votes = new TreeMap<>();
     Map<String, Unvoted> unvoted = new LinkedHashMap<>();
     rings.forEach(
@@ -122,7 +125,9 @@ public final class HostChanges implements Feature {
                 .thenCompose(applied -> applied),
         () ->
             dir.write(
-                dir.resolve(RETIRED), () -> "The daemon doesn't start while this file exists.\n"));
+                    dir.resolve(RETIRED),
+                    () -> "The daemon doesn't start while this file exists.\n")
+                .thenCompose(saved -> onRetirement.get()));
   }
 
   /** Fails if this host has left for good. */

@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 
 /** What is wrong with jobs, in the words of {@code status} and the health page. */
 final class JobProblems {
-  private static final String LOOK = "See where and why: ring-daemon jobs NAME";
 
   /** Hooks that work need less time than this to hear of an event. */
   private static final long DELIVERY_TIME = 10_000;
@@ -31,7 +30,8 @@ final class JobProblems {
   static List<Finding> ofJobs(List<JobView> jobs) {
     List<Finding> problems = new ArrayList<>();
     // A job can be overdue and failing at once, and each has its own remedy.
-    of(jobs.stream().filter(JobView::overdue), JobStatus.OVERDUE).ifPresent(problems::add);
+    of(jobs.stream().filter(it -> it.overdue() || it.isStranded()), JobStatus.OVERDUE)
+        .ifPresent(problems::add);
     Map<JobStatus, List<JobView>> warning = new EnumMap<>(JobStatus.class);
     jobs.stream()
         .filter(job -> job.warns() && job.status() != JobStatus.OVERDUE)
@@ -75,6 +75,8 @@ final class JobProblems {
     if (names.isEmpty()) {
       return Optional.empty();
     }
+    String command = "ring-daemon jobs " + names.get(0);
+    String look = "See where and why: " + command;
     String label = names.size() + " " + adjective(status);
     String what = "Jobs that are %s: %s.".formatted(adjective(status), Wording.names(names));
     Finding problem =
@@ -84,36 +86,39 @@ final class JobProblems {
                   ProblemCode.JOB_OVERDUE,
                   label,
                   what,
-                  "No host has begun them in time.",
-                  "Check cron and the units on the hosts. If a job is no longer needed: ring-daemon jobs NAME --remove");
+                  "No host has begun them in time, so their work isn't done.",
+                  "Check cron and the units on the hosts. If a job is no longer needed: "
+                      + command
+                      + " --remove");
           case FAILING ->
               warning(
                   ProblemCode.JOB_FAILING,
                   label,
                   what,
                   "Their last run failed, or they are lost again and again.",
-                  LOOK);
+                  look);
           case CONFLICT ->
               warning(
                   ProblemCode.JOB_INCOMPLETE,
                   label,
                   what,
                   "A job didn't run, because another application, a line or program with another period, or a service has its name.",
-                  "If they do different work, give each its own name; if not, the same options. See which: ring-daemon jobs NAME");
+                  "If they do different work, give each its own name; if not, the same options. See which: "
+                      + command);
           case OVERLAPPED ->
               warning(
                   ProblemCode.JOB_INCOMPLETE,
                   label,
                   what,
                   "A run that wasn't renewed in time went on beside a later one.",
-                  "Check their work, and what kept the process from renewing. " + LOOK);
+                  "Check their work, and what kept the process from renewing. " + look);
           case SKIPPED ->
               warning(
                   ProblemCode.JOB_INCOMPLETE,
                   label,
                   what,
                   "A period or a due time has passed without a run.",
-                  "See when and why: ring-daemon jobs NAME");
+                  "See when and why: " + command);
           case UNKNOWN ->
               warning(
                   ProblemCode.JOB_INCOMPLETE,
@@ -127,15 +132,17 @@ final class JobProblems {
                   label,
                   what,
                   "Their last run may not have finished its work.",
-                  LOOK);
+                  look);
         };
     return Optional.of(
         problem.listing(names).about(all.stream().map(JobProblems::lostOn).toList()));
   }
 
-  /** Empty unless the job's last run was lost. */
+  /** Empty unless the last run of a cron job was lost. A lost service should have moved by now. */
   private static String lostOn(JobView job) {
-    return job.last().getState() == JobRun.State.LOST ? job.last().getNode() : "";
+    return !job.isService() && !job.overdue() && job.last().getState() == JobRun.State.LOST
+        ? job.last().getNode()
+        : "";
   }
 
   /** {@code cause}: why this node's last attempt failed; empty if it has made none. */

@@ -7,6 +7,7 @@ import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobSkip;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
+import io.ringdaemon.web.Work;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * A job as this node sees it at one moment, for the page, the API and hooks.
@@ -22,6 +24,9 @@ import java.util.OptionalLong;
  * @param unconfirmed see {@link JobMember#isUnconfirmed}
  */
 record JobView(Job job, JobRing ring, long now, boolean unconfirmed) {
+
+  /** A standby takes a lost service within so many milliseconds. */
+  private static final long TAKEOVER = 3_000;
 
   /** When a job was paused, and by whom. 0 and empty where an older release took part. */
   record Pause(long at, String by) {
@@ -68,6 +73,15 @@ record JobView(Job job, JobRing ring, long now, boolean unconfirmed) {
     return JobStatus.isOverdue(job, now, ZoneId.systemDefault());
   }
 
+  /** Whether it is a lost service that no standby has taken, unless it may rest for longer. */
+  boolean isStranded() {
+    return isService()
+        && !job.getPaused()
+        && job.getOverdue() == 0
+        && last().getState() == JobRun.State.LOST
+        && now - Math.max(last().getEnded(), job.getResumed()) > TAKEOVER;
+  }
+
   int failures() {
     return job.getPaused() ? 0 : JobRules.failures(job, now);
   }
@@ -111,5 +125,19 @@ record JobView(Job job, JobRing ring, long now, boolean unconfirmed) {
   /** A state or the cause of a skip, as in the API. */
   static String word(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** A service needs its last host, unless it has ended there. A cron job needs those that ask. */
+  Work asWork() {
+    if (isService()) {
+      boolean isHeld = running() || last().getState() == JobRun.State.LOST;
+      return Work.of(
+          Work.Kind.SERVICE,
+          name(),
+          Stream.of(last().getNode()).filter(any -> isHeld),
+          Stream.empty());
+    }
+    List<String> hosts = job.getRunsList().stream().map(JobRun::getNode).toList();
+    return Work.of(Work.Kind.CRON_JOB, name(), Stream.of(last().getNode()), hosts.stream());
   }
 }

@@ -14,6 +14,7 @@ import io.ringdaemon.time.World;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.Work;
 import io.ringdaemon.web.api.Gauges;
 import io.ringdaemon.web.http.Access;
 import io.ringdaemon.web.http.HttpHandler;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -41,6 +43,7 @@ public final class Jobs implements Feature, SnapshotSource {
   private final JobHooks hooks;
   private final RefusedJobs refused;
   private final JobApi api;
+  private final Offers offers;
 
   Jobs(
       String self,
@@ -55,6 +58,7 @@ public final class Jobs implements Feature, SnapshotSource {
     this.rings = rings;
     this.api = new JobApi(rings, errors, guards, uuids);
     this.errors = errors;
+    this.offers = new Offers(world::nanoTime);
     this.hooks = hooks;
     this.refused = refused;
   }
@@ -147,7 +151,11 @@ public final class Jobs implements Feature, SnapshotSource {
         .post(
             job + "/resume",
             request -> api.change(request, request.pathParam("job"), JobRequest.Verb.RESUME))
-        .on("POST", job + "/begin", Access.WORK, api::begin)
+        .on(
+            "POST",
+            job + "/begin",
+            Access.WORK,
+            request -> offers.onBegin(request, api.begin(request)))
         .on("POST", job + "/renew", Access.WORK, api::renew)
         .on("POST", job + "/end", Access.WORK, api::end)
         .on("POST", job + "/fail", Access.WORK, api::fail);
@@ -237,6 +245,19 @@ public final class Jobs implements Feature, SnapshotSource {
         ring.name(),
         only,
         ring.member().orElseThrow(() -> new HttpProblem(422, ring.refusal()))::transfer);
+  }
+
+  @Override
+  public Set<Long> offers() {
+    return offers.ids();
+  }
+
+  @Override
+  public List<Work> placedWork() {
+    return rings.jobs().stream()
+        .filter(job -> !job.job().getPaused())
+        .map(JobView::asWork)
+        .toList();
   }
 
   @Override

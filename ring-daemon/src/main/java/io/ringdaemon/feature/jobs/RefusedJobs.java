@@ -115,7 +115,7 @@ public final class RefusedJobs {
         loggedAt = now;
         LOG.log(
             System.Logger.Level.WARNING,
-            "job={0} is refused: it has no token that may run it (docs/security.md)",
+            "A job is refused: it has no token that may run it (docs/security.md). job={0}",
             job);
       }
     } else if (status < 300 || status == 409) {

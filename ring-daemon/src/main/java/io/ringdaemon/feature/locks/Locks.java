@@ -7,12 +7,17 @@ import io.ringdaemon.daemon.runtime.Fullness;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.SnapshotSource;
+import io.ringdaemon.lock.LockEntry;
+import io.ringdaemon.lock.LockTable;
+import io.ringdaemon.lock.LockedKey;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.Work;
 import io.ringdaemon.web.http.Access;
 import io.ringdaemon.web.http.Router;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,6 +111,24 @@ public final class Locks implements Feature, SnapshotSource {
     router.admitLimited("/v1/kv/.*", request -> request.checkName("key", request.pathParam("key")));
     // LockQueries checks each operation, and SessionApi each session.
     router.admitLimited("/v1/(txn|session/.*|agent/self|status/leader)", request -> {});
+  }
+
+  @Override
+  public List<Work> placedWork() {
+    LockTable table = locks.view().table();
+    List<Work> held = new ArrayList<>();
+    for (LockEntry entry : table.keys("")) {
+      if (entry.content() instanceof LockedKey key) {
+        table
+            .session(key.session())
+            .ifPresent(
+                it ->
+                    held.add(
+                        Work.of(
+                            Work.Kind.LOCK, entry.name(), Stream.of(it.node()), Stream.empty())));
+      }
+    }
+    return held;
   }
 
   @Override

@@ -141,7 +141,7 @@ final class HaRuntime implements PairSource {
             change ->
                 LOG.log(
                     Level.INFO,
-                    "elected replica={0} cluster={1} before={2} silent={3}s",
+                    "A replica was elected. replica={0} cluster={1} before={2} silent={3}s",
                     change.after(),
                     change.id().key(),
                     change.before(),

@@ -6,11 +6,9 @@ import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.PoolView.Status;
 import io.ringdaemon.feature.workers.RingProblems;
-import io.ringdaemon.feature.workers.Terms;
 import io.ringdaemon.internal.ComputedList;
 import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.internal.Settings;
-import io.ringdaemon.pool.internal.Term;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.web.Finding;
@@ -33,7 +31,7 @@ final class PoolProblems {
   static List<Finding> ofEach(PoolRing ring, List<PoolView> pools) {
     List<Finding> problems = new ArrayList<>();
     for (PoolView pool : pools) {
-      of(pool, Terms.of(ring, pool)).forEach(it -> problems.add(it.withSubject(pool.name())));
+      of(pool).forEach(it -> problems.add(it.withSubject(pool.name())));
     }
     SettingsFindings.olderDaemons(ring, pools).ifPresent(problems::add);
     for (PoolView pool : pools) {
@@ -44,7 +42,7 @@ final class PoolProblems {
     return problems;
   }
 
-  private static List<Finding> of(PoolView pool, Terms terms) {
+  private static List<Finding> of(PoolView pool) {
     List<Finding> problems = new ArrayList<>();
     String href = new PoolLinks(pool).pool().href();
     Finding.Details details = new Finding.Details(href, "ring-daemon pool " + pool.name());
@@ -61,7 +59,7 @@ final class PoolProblems {
                       ? "They get one within seconds, or when the lease of a silent worker has ended."
                       : "Start more workers, or raise their --max: ring-daemon work %s -- COMMAND"
                           .formatted(pool.name()))
-              .about(unassigned.stream().map(item -> lostOn(terms, item)).distinct().toList())
+              .about(unassigned.stream().map(item -> lostOn(pool, item)).distinct().toList())
               .with(new Finding.Details(href, "")));
     }
     List<String> failing = pool.with(Status.FAILING);
@@ -107,15 +105,9 @@ final class PoolProblems {
     return problems;
   }
 
-  /** The host of the worker that has stopped renewing an unassigned item; empty if none has. */
-  private static String lostOn(Terms terms, String item) {
-    return terms
-        .pool()
-        .item(item)
-        .flatMap(PoolView.ItemView::worker)
-        .map(PoolWorker::getNode)
-        .or(() -> terms.last(item).filter(term -> Terms.isLoss(term.cause())).map(Term::host))
-        .orElse("");
+  /** The host of an unassigned item's silent worker. Empty once the item should have moved. */
+  private static String lostOn(PoolView pool, String item) {
+    return pool.item(item).flatMap(PoolView.ItemView::worker).map(PoolWorker::getNode).orElse("");
   }
 
   private static String names(List<String> items) {

@@ -18,6 +18,7 @@ import io.ringdaemon.proto.PoolSettings;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.Work;
 import io.ringdaemon.web.api.Gauges;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.Access;
@@ -184,6 +185,14 @@ public final class Pools implements Feature, SnapshotSource {
                     "Items that can't move, because their work has outlasted the stop time.",
                     PoolView::stuckCount)
                 .build());
+  }
+
+  @Override
+  public List<Work> placedWork() {
+    return pools().stream()
+        .filter(it -> !it.isPaused())
+        .map(it -> it.asWork(Work.Kind.POOL))
+        .toList();
   }
 
   @Override

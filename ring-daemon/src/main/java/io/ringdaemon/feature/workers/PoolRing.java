@@ -98,12 +98,12 @@ public final class PoolRing {
   private static void log(PoolKind kind, String name, PoolEvent event) {
     LOG.log(
         Level.INFO,
-        "{0} {1}={2} at={3} {4}",
+        "{4} event={0} {1}={2} at={3}",
         event.kind().word(),
         kind.singular(),
         name,
         event.at(),
-        event.text());
+        Wording.stop(event.text()));
   }
 
   private void follow() {

@@ -101,6 +101,11 @@ public final class ClusterTrust {
     return ids;
   }
 
+  /** Changes whenever a history is chosen or accepted. */
+  public synchronized long acceptedAt() {
+    return acceptedAt;
+  }
+
   /** A linearizable request that is sent from now on must show at least this revision. */
   public synchronized long revision() {
     return revision;

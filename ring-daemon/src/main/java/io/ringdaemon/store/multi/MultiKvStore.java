@@ -293,7 +293,11 @@ public final class MultiKvStore implements KvStore {
                 failure.getMessage());
             return;
           }
-          LOG.log(Level.INFO, "primary store from={0} to={1}", settings.primary(), next.primary());
+          LOG.log(
+              Level.INFO,
+              "The primary store has changed. from={0} to={1}",
+              settings.primary(),
+              next.primary());
           settings = next;
           watched.values().forEach(entry -> entry.follow(to));
         });

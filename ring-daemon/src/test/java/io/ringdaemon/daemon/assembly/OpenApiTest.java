@@ -468,6 +468,7 @@ final class OpenApiTest {
     site.postJson("/api/v1/jobs/k/end?lost", "");
     calls.add(new Call("POST /api/v1/jobs/{job}/end", "/api/v1/jobs/k/end?epoch=" + epoch));
     calls.add(new Call("POST /api/v1/etcd/clusters/{id}/accept", "/api/v1/etcd/clusters/b/accept"));
+    calls.add(new Call("DELETE /api/v1/maintenance/{node}", "/api/v1/maintenance/none"));
     calls.addAll(poolCalls());
     calls.addAll(electionCalls());
     calls.add(new Call("POST /jobs", "/jobs", FORM, "job=j&action=pause"));
@@ -480,6 +481,8 @@ final class OpenApiTest {
             "GET /api/v1/snapshot",
             "PUT /api/v1/drain",
             "GET /api/v1/drain",
+            "GET /api/v1/drain/check",
+            "POST /api/v1/problem-hooks/test",
             "DELETE /api/v1/drain")) {
       calls.add(new Call(call, call.replaceAll(".* ", "")));
     }

@@ -263,7 +263,7 @@ class DocumentedCommandsIT {
               Files.writeString(
                   home.resolve("ring.yaml"), example.replace(address(1), address(FOURTH)));
               Running daemon = start(hosts, FOURTH, home, command);
-              await(command, () -> daemon.printed().contains(" started node="));
+              await(command, () -> daemon.printed().contains(" started. node="));
               daemon.stop();
             }
           } catch (Exception failed) {

@@ -142,7 +142,7 @@ class InitIT {
     assertThat(ask(1, "", "ring").out()).doesNotContain("host-2");
     assertThat(ask(1, "", "job", "backup", "--every=1h", "--", "true").err()).contains("Sign in");
     await(() -> ask(1, "", "status").out().contains("no token that may run them: backup"));
-    assertThat(folder.resolve("host-1.log")).content().contains("job=backup is refused");
+    assertThat(folder.resolve("host-1.log")).content().contains("A job is refused", "job=backup");
     assertThat(ask(1, "worker", "read-only", "on").err()).contains("operator role");
     assertThat(ask(1, "operator", "read-only", "on").code()).isZero();
   }

@@ -189,7 +189,7 @@ class ReadmeIT {
       keyboard.println(lines.get(3));
       logs.await(LIMIT, "b is forgotten", page, it -> it.contains("1 of 1 up"));
       keyboard.println(last("`(kill %.*?)`", text).orElseThrow() + "; wait");
-      assertThat(logs.await(LIMIT, "a stops", shell::output, it -> it.contains("stopped node=a")))
+      assertThat(logs.await(LIMIT, "a stops", shell::output, it -> it.contains("stopped. node=a")))
           .doesNotContain("curl:");
     }
   }

@@ -192,7 +192,7 @@ class RestartIT {
                   .asString("")
                   .endsWith("didn't return from a restart"));
       cluster.until(SOON, "the other has left", () -> stays.ring().path("instances").size() == 2);
-      assertThat(cluster.nodes.get(2).tail()).contains("leaving signal=TERM");
+      assertThat(cluster.nodes.get(2).tail()).contains("leaving. signal=TERM");
       assertThat(owners(stays).orElseThrow()).containsOnly(stays.name);
     }
   }

@@ -53,7 +53,7 @@ class SecurityIT {
       logs(cluster, first, "reload refused, nothing has changed: memberlist: " + tls.certificate());
       Files.writeString(tls.certificate(), good);
       first.signal("HUP");
-      logs(cluster, first, "reloaded changed_options=none");
+      logs(cluster, first, "reloaded. changed_options=none");
       cluster.until(
           SOON,
           "the alert is gone",
@@ -148,7 +148,7 @@ class SecurityIT {
       logs(
           cluster,
           node,
-          "reloaded changed_options=",
+          "reloaded. changed_options=",
           "server.log_level",
           "memberlist.cluster_label");
       logs(cluster, node, "only a restart changes memberlist.gossip_nodes");

@@ -114,9 +114,8 @@ class ProblemReportTest {
   void theLinkSurvivesLongTextsAndTheEscapesOfDiscord() {
     service.alerts.add("a_b ".repeat(2_000));
     service.with(ring("ring-1:ACTIVE:1"), "ring-1");
-    var message = new Message(false, ours(), 1);
-    ProblemEvent event =
-        ProblemEvent.of(message, service.snapshot().node(), "http://10.0.0.5:7980");
+    var message = new Message(false, ours(), 1, false);
+    ProblemEvent event = ProblemEvent.of(message, service.snapshot(), "http://10.0.0.5:7980");
     var discord =
         new HookConfig(
             "", List.of(), "http://chat/", HookConfig.Format.DISCORD, Duration.ofSeconds(1), 0);

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ProblemTrackerTest {
-  private final ProblemTracker tracker = new ProblemTracker();
+  private ProblemTracker tracker = new ProblemTracker(List.of());
+  private boolean isInformed = true;
 
   /** Such as "30 start a": the second, the event, and the subjects. */
   private final List<String> sent = new ArrayList<>();
@@ -33,14 +34,17 @@ class ProblemTrackerTest {
 
   private void during(int seconds, List<ProblemReport> present) {
     for (int end = second + seconds; second < end; second += 2) {
-      tracker.update(present, Duration.ofSeconds(2));
+      tracker.update(present, Duration.ofSeconds(2), isInformed);
       tracker.next().filter(any -> isReachable).ifPresent(this::deliver);
     }
   }
 
   private void deliver(Message message) {
     List<String> subjects = message.problems().stream().map(ProblemReport::subject).toList();
-    sent.add(second + (message.ended() ? " end " : " start ") + String.join(",", subjects));
+    sent.add(
+        second
+            + (message.missed() ? " missed " : message.ended() ? " end " : " start ")
+            + String.join(",", subjects));
     tracker.onDelivered(message);
   }
 
@@ -56,6 +60,17 @@ class ProblemTrackerTest {
     for (Level level : List.of(Level.WARNING, Level.ALARM, Level.WARNING, Level.ALARM)) {
       Finding finding = new Finding(ProblemCode.DISK_FAILING, level, "", "Full.", "", "");
       during(60, List.of(new ProblemReport("a", "Full.", finding, true)));
+    }
+    during(60);
+
+    assertThat(sent).containsExactly("30 start a", "60 start a", "248 end a");
+  }
+
+  @Test
+  void workThatFailsInAnotherWayIsAnnouncedOnceMore() {
+    for (String tag : List.of("crashing workers", "1 failing", "2 failing", "crashing workers")) {
+      Finding finding = new Finding(ProblemCode.POOL_FAILING, Level.WARNING, tag, "Bad.", "", "");
+      during(60, List.of(new ProblemReport("a", "Bad.", finding, true)));
     }
     during(60);
 
@@ -133,19 +148,31 @@ class ProblemTrackerTest {
   }
 
   @Test
-  void aHookThatWasUnreachableHearsOfWhatStillHolds() {
+  void aHookThatWasUnreachableHearsOnceOfWhatItHasMissed() {
     during(60, "over");
     isReachable = false;
     during(100, "short", "long");
     during(100, "long");
     isReachable = true;
     during(100, "long");
-    assertThat(sent).containsExactly("30 start over", "260 start long", "262 end over");
+    assertThat(sent)
+        .containsExactly("30 start over", "260 start long", "262 end over", "264 missed short");
   }
 
   @Test
   void problemsBeyondTheLimitWait() {
     during(40, IntStream.range(0, 5_000).mapToObj(Integer::toString).toArray(String[]::new));
     assertThat(sent.get(0).split(",", -1)).hasSize(ProblemTracker.MAX_PROBLEMS);
+  }
+
+  @Test
+  void aRestartedDaemonEndsAnAlarmOnlyWhenItKnowsTheCluster() {
+    during(60, "over", "lasting");
+    tracker = new ProblemTracker(tracker.open());
+    isInformed = false;
+    during(600);
+    isInformed = true;
+    during(100, "lasting");
+    assertThat(sent).containsExactly("30 start over", "32 start lasting", "696 end over");
   }
 }

@@ -45,7 +45,7 @@ final class WholeMutations {
           new Mutation(
               "drain: a reboot undoes it",
               DAEMON + "feature/drain/Drain.java",
-              "FileFacts.size(file) > 0",
+              "size > 0",
               "false",
               FAULTS),
           new Mutation(

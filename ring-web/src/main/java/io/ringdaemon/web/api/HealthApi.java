@@ -38,7 +38,11 @@ final class HealthApi {
       String subject,
       String what,
       @Nullable String effect,
-      @Nullable String action) {}
+      @Nullable String action,
+      List<String> subjects,
+      String source) {}
+
+  private static final int MAX_SUBJECTS = 100;
 
   private final Service state;
 
@@ -143,7 +147,9 @@ final class HealthApi {
                     it.subject(),
                     it.finding().what(),
                     Json.orNull(it.finding().effect()),
-                    Json.orNull(it.finding().actionInTerminal())))
+                    Json.orNull(it.finding().actionInTerminal()),
+                    it.subjects().stream().limit(MAX_SUBJECTS).toList(),
+                    it.part().source() == Source.FEATURE ? it.part().name() : ""))
         .toList();
   }
 }

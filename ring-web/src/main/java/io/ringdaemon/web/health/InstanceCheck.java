@@ -30,13 +30,15 @@ final class InstanceCheck extends RingCheck {
         with(Status.FAILING).stream().filter(one -> !waitsForCheck(one)).toList();
     List<Instance> drained = with(Status.DRAINED);
     if (!drained.isEmpty()) {
-      add(
-          ProblemCode.HOST_DRAINED,
-          Level.WARNING,
-          drained.size() + " drained",
-          "Drained for maintenance: " + names(drained) + ".",
-          "Other instances do the work.",
-          "Afterwards, run \"ring-daemon drain --undo\" there.");
+      findings.add(
+          new Finding(
+                  ProblemCode.HOST_DRAINED,
+                  Level.WARNING,
+                  drained.size() + " drained",
+                  "Drained for maintenance: " + names(drained) + ".",
+                  "Drained instances take no work.",
+                  "Afterwards, run \"ring-daemon drain --undo\" there.")
+              .about(drained.stream().map(Instance::host).toList()));
     }
     if (!failing.isEmpty()) {
       boolean single = failing.size() == 1;

@@ -54,7 +54,9 @@ final class LeaderCheck extends RingCheck {
                 candidates && !electing ? Level.ALARM : Level.WARNING,
                 "no leader",
                 "No leader for " + Wording.age(age) + ".",
-                "Work that only the leader does has stopped.",
+                2 * down.size() > size
+                    ? "This host reaches few others, so they may have a leader and go on working. Here, jobs, pools and the leader's work have stopped."
+                    : "Jobs, pools, elections and the leader's own work have stopped.",
                 (!candidates
                         ? "No instance is ready to lead yet."
                             + (with(Status.FAILING).isEmpty()

@@ -39,10 +39,12 @@ public final class MemberFindings {
         .toList();
   }
 
-  /** A node whose peers are all down can't reach its seeds either. */
+  /** A node whose peers are all down or in maintenance can't reach its seeds either. */
   Finding withCause(Finding own) {
     boolean isAlone = now.members().stream().noneMatch(it -> it.up() && !it.self());
-    return own.code() == ProblemCode.GOSSIP_FAILING && isAlone ? own.about(dead) : own;
+    List<String> away =
+        Stream.concat(dead.stream(), now.plans().maintenance().keySet().stream()).toList();
+    return own.code() == ProblemCode.GOSSIP_FAILING && isAlone ? own.about(away) : own;
   }
 
   List<Finding> findings() {

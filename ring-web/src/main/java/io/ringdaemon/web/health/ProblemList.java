@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -52,6 +53,16 @@ public record ProblemList(List<Part> parts) {
     public String subject() {
       return finding.subject().isEmpty() ? part.name : finding.subject();
     }
+
+    /** The subjects of its messages. Each listed name and each host that is down gets its own. */
+    public List<String> subjects() {
+      if (!finding.names().isEmpty()) {
+        return finding.names();
+      }
+      return finding.code() != ProblemCode.HOST_DOWN || finding.hosts().isEmpty()
+          ? List.of(subject())
+          : finding.hosts().stream().sorted().map(it -> it.isEmpty() ? subject() : it).toList();
+    }
   }
 
   public static ProblemList of(Snapshot now, Optional<GossipStatus> gossip) {
@@ -80,7 +91,26 @@ public record ProblemList(List<Part> parts) {
     parts.add(new Part(Source.MEMBERS, self, "", members.findings()));
     parts.add(
         new Part(Source.GOSSIP, self, "", gossip.flatMap(ProblemList::slow).stream().toList()));
-    return new ProblemList(List.copyOf(parts));
+    return new ProblemList(List.copyOf(parts)).withFateOfWork(now);
+  }
+
+  /** The first problem about each host that is down says what has become of that host's work. */
+  private ProblemList withFateOfWork(Snapshot now) {
+    Set<String> open = downHosts();
+    UnaryOperator<Finding> told =
+        it ->
+            it.code() == ProblemCode.HOST_DOWN && it.isWarning() && open.removeAll(it.hosts())
+                ? it.leadingWith(now.plans().fateOfWork(now, it.hosts()))
+                : it;
+    return open.isEmpty()
+        ? this
+        : new ProblemList(
+            parts.stream()
+                .map(
+                    it ->
+                        new Part(
+                            it.source, it.name, it.path, it.findings.stream().map(told).toList()))
+                .toList());
   }
 
   public Stream<Problem> problems() {

@@ -71,7 +71,8 @@ final class ReplicaCheck extends RingCheck {
           "too few replicas",
           "Too few healthy replicas.",
           "Key lookups work, but " + tooFewReplicas(),
-          "Repair the instances below.");
+          "Repair the instances that \"ring-daemon ring %s\" doesn't show as healthy."
+              .formatted(ring.name()));
     } else if (size < replicas.wanted() && replicas.wanted() > DEFAULT_REPLICAS) {
       add(
           ProblemCode.TOO_FEW_REPLICAS,

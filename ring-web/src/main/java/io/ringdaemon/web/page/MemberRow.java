@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param life when its process started; other programs don't tell
  * @param build its protocol level and the date of its commit, as far as they are known
  * @param disagreements rings that list its instances differently
+ * @param plans its maintenance, and what would stop without it
  */
 public record MemberRow(
     String name,
@@ -30,14 +31,20 @@ public record MemberRow(
     String release,
     String build,
     String relay,
-    List<String> disagreements) {
+    List<String> disagreements,
+    List<String> plans) {
 
   /** The state as a table shows it. */
   public String status() {
     return Wording.capital(state);
   }
 
-  static MemberRow of(MemberStatus member, Instant now, String href, List<String> disagreements) {
+  static MemberRow of(
+      MemberStatus member,
+      Instant now,
+      String href,
+      List<String> disagreements,
+      List<String> plans) {
     return new MemberRow(
         Wording.shown(member.name()),
         member.self(),
@@ -61,6 +68,7 @@ public record MemberRow(
         Wording.shown(member.build().version()),
         member.build().details(),
         member.relay().map(Wording::shown).orElse(""),
-        disagreements);
+        disagreements,
+        plans);
   }
 }

@@ -8,9 +8,12 @@ import io.ringdaemon.web.health.MemberFindings;
 import io.ringdaemon.web.health.ProblemList;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The nodes of the cluster, also those that are down or have left, and the gossip store. */
 public record MembersPage(
@@ -39,7 +42,7 @@ public record MembersPage(
   }
 
   static MembersPage of(PageData data, List<KeyStatus> keys, Optional<GossipStatus> gossip) {
-    List<MemberRow> members = rows(data);
+    List<MemberRow> members = rows(data, data.snapshot().plans().wouldStop(data.snapshot()));
     Finding.Level harm =
         data.problems(gossip)
             .problems()
@@ -74,6 +77,11 @@ public record MembersPage(
   }
 
   static List<MemberRow> rows(PageData data) {
+    return rows(data, Map.of());
+  }
+
+  private static List<MemberRow> rows(PageData data, Map<String, List<String>> wouldStop) {
+    Map<String, Instant> maintenance = data.snapshot().plans().maintenance();
     return data.members().stream()
         .map(
             member ->
@@ -81,8 +89,21 @@ public record MembersPage(
                     member,
                     data.now(),
                     Paths.onNode(data.members(), member.name(), "/memberlist"),
-                    MemberFindings.disagreements(member, data.rings())))
+                    MemberFindings.disagreements(member, data.rings()),
+                    Stream.concat(
+                            Stream.ofNullable(maintenance.get(member.name()))
+                                .map(it -> "In maintenance until " + When.at(it, data.now()) + "."),
+                            Stream.ofNullable(wouldStop.get(member.name()))
+                                .filter(any -> member.up())
+                                .map(MembersPage::answer))
+                        .toList()))
         .toList();
+  }
+
+  private static String answer(List<String> stops) {
+    return stops.isEmpty()
+        ? "Nothing would stop without it."
+        : "Without it: " + String.join(" ", stops);
   }
 
   /** {@code harm}: the level at which the list of problems has members that don't answer. */

@@ -63,6 +63,7 @@ final class EtcdLogin implements ClientInterceptor {
   private final Map<MetadataApplier, Credentials> waiting = new LinkedHashMap<>();
   private String password;
   private String token = ""; // empty without one
+  private long history; // in which the token was given
   private boolean isAuthenticationOff;
   private boolean loggingIn;
   private String lastFailure = "";
@@ -120,6 +121,9 @@ final class EtcdLogin implements ClientInterceptor {
   }
 
   private void provide(Credentials credentials, MetadataApplier call) {
+    if (history != members.history()) {
+      token = ""; // a restored etcd would wait for ever until it has caught up with this token
+    }
     if (!token.isEmpty()) {
       Metadata headers = new Metadata();
       headers.put(TOKEN, token);
@@ -161,6 +165,7 @@ final class EtcdLogin implements ClientInterceptor {
           @Override
           public void onMessage(AuthenticateResponse answer) {
             token = answer.getToken();
+            history = members.history();
           }
 
           @Override

@@ -175,6 +175,11 @@ final class EtcdMembers implements ClientInterceptor {
     return trust.refusalOf(member.address().toString());
   }
 
+  /** See {@link ClusterTrust#acceptedAt}. */
+  long history() {
+    return trust.acceptedAt();
+  }
+
   /** See {@link ClusterTrust#revision}. */
   long revision() {
     return trust.revision();
@@ -341,7 +346,11 @@ final class EtcdMembers implements ClientInterceptor {
   private void use(EtcdMember member) {
     if (member != current) {
       if (!current.address().isName()) {
-        LOG.log(Level.INFO, "etcd member from={0} to={1}", current.address(), member.address());
+        LOG.log(
+            Level.INFO,
+            "This daemon uses another member of etcd. from={0} to={1}",
+            current.address(),
+            member.address());
       }
       current = member;
       connectedAt = System.nanoTime();

@@ -1,0 +1,36 @@
+package io.ringdaemon.web;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** What the cluster knows about hosts that are away, or may go. Any thread; nothing blocks. */
+public interface HostPlans {
+  HostPlans NONE = new HostPlans() {};
+
+  /** The hosts that are in maintenance, and until when that may last. */
+  default Map<String, Instant> maintenance() {
+    return Map.of();
+  }
+
+  /** Whether the only other host has left for good. */
+  default boolean isLastHost() {
+    return false;
+  }
+
+  /** What has become of the work of these hosts, which are down, in whole sentences. */
+  default List<String> fateOfWork(Snapshot now, Set<String> down) {
+    return List.of();
+  }
+
+  /** By host, what would stop without it, in whole sentences. It may leave hosts out. */
+  default Map<String, List<String>> wouldStop(Snapshot now) {
+    return Map.of();
+  }
+
+  /** Whether a job, pool or election of this name exists and isn't paused. */
+  default boolean hasWork(String name) {
+    return true;
+  }
+}
