@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.mesh.scalecube;
 
 import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.gossip.mesh.Mesh;
+import io.ringdaemon.gossip.mesh.scalecube.link.Link;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.Collections;
@@ -120,9 +121,16 @@ final class PathTests {
               .thenAccept(
                   relay -> {
                     Duration grace = step.plusNanos(SLOWER * (world.nanoTime() - asked));
-                    relay.ifPresentOrElse(
-                        it -> after(grace, () -> onLate(it)), this::endWithoutResult);
+                    relay.ifPresentOrElse(it -> tryAnew(it, grace), this::endWithoutResult);
                   });
+    }
+
+    /** A connection that a firewall has forgotten needs no detour, but only a new one. */
+    private void tryAnew(String relay, Duration grace) {
+      if (!isOver) {
+        probes.probeAnew(address, Link.Lane.GOSSIP, grace.plus(step), any -> {});
+        after(grace, () -> onLate(relay));
+      }
     }
 
     private void onLate(String relay) {

@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.mesh.scalecube;
 
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.peers.HealthScore;
+import io.ringdaemon.gossip.mesh.scalecube.link.Link;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.proto.Hello;
@@ -443,6 +444,7 @@ final class PeerPings implements FailureDetector {
           !refusing.contains(member.id())
               && probes.probeAnew(
                   member.address(),
+                  Link.Lane.MEMBERSHIP,
                   wait.multipliedBy(SPARE_PATIENCE),
                   hello -> hello.map(Hello::getMemberId).ifPresent(this::onAnswer));
       end.cancel();

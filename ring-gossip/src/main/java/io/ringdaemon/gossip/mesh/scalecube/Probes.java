@@ -52,7 +52,11 @@ public final class Probes {
   private record PeerReply(Hello from, ProbeReply reply) {}
 
   private record PendingProbe(
-      String address, Probe probe, Consumer<Optional<PeerReply>> answer, Loop.Timer timer) {}
+      String address, Probe probe, Consumer<Optional<PeerReply>> answer, Loop.Timer timer) {
+    boolean isTestOf(String member) {
+      return address.equals(member) && probe.getForTest() && probe.getAddress().isEmpty();
+    }
+  }
 
   private final World world;
   private final Links links;
@@ -126,13 +130,14 @@ public final class Probes {
   }
 
   /**
-   * Probes on a new connection, because the open one doesn't answer: a firewall may have forgotten
-   * it. If the new one answers first, the old connections are closed. They stay until then, since a
-   * slow peer or network would take even longer on new ones. Returns false, and does nothing, if no
-   * connection is open or such a probe is running.
+   * Probes on a new connection, because the open one of {@code lane} doesn't answer: a firewall may
+   * have forgotten it. If the new one answers first, the old connections are closed. They stay
+   * until then, since a slow peer or network would take even longer on new ones. Returns false, and
+   * does nothing, if no connection is open or such a probe is running.
    */
-  boolean probeAnew(String address, Duration timeout, Consumer<Optional<Hello>> answer) {
-    Link old = links.connection(address, Link.Lane.MEMBERSHIP).filter(Link::isOpen).orElse(null);
+  boolean probeAnew(
+      String address, Link.Lane lane, Duration timeout, Consumer<Optional<Hello>> answer) {
+    Link old = links.connection(address, lane).filter(Link::isOpen).orElse(null);
     if (old == null || links.connection(address, Link.Lane.SPARE).isPresent()) {
       return false;
     }
@@ -147,11 +152,21 @@ public final class Probes {
           boolean forgotten = reply.isPresent() && old.isOpen() && old.framesReceived() == frames;
           answer.accept(reply.map(PeerReply::from));
           if (forgotten) {
+            answerTests(address, reply);
             links.drop(address);
             onReplaced.run();
           }
         });
     return true;
+  }
+
+  /** The path works, and the probes that test it wait on connections that are replaced. */
+  private void answerTests(String address, Optional<PeerReply> reply) {
+    Map.copyOf(open).entrySet().stream()
+        .filter(it -> it.getValue().isTestOf(address))
+        .map(Map.Entry::getKey)
+        .sorted()
+        .forEach(id -> complete(id, reply));
   }
 
   /**

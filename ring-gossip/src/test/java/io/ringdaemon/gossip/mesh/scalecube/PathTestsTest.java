@@ -152,6 +152,20 @@ class PathTestsTest {
     assertThat(longestPause(Duration.ofSeconds(20))).isLessThan(Duration.ofSeconds(2));
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void connectionsThatAFirewallHasForgottenNeedNoDetour(long seed) {
+    gather(6, seed);
+    for (int i = 0; i < 3; i++) {
+      cluster.network.forgetConnections();
+      for (int second = 0; second < 20; second++) {
+        longestPause(Duration.ofSeconds(1));
+        assertThat(node(1).mesh.peers()).allMatch(it -> node(1).mesh.relayTo(it).isEmpty());
+      }
+      assertThat(isAnswered()).isTrue();
+    }
+  }
+
   @Test
   void aLeaderThatKeepsStallingGetsNoDetour() {
     gather(5, 1);
