@@ -88,7 +88,7 @@ class PoolsIT {
       workers.get(3).destroy();
       assertThat(programs.result(workers.get(3))).startsWith("0 ");
       awaitCounts(4, 4, 4);
-      Pattern left = Pattern.compile("released pool=cameras .* left: .* taken from w3 on ");
+      Pattern left = Pattern.compile("left: .* taken from w3 on .* event=released pool=cameras ");
       for (DaemonProcess node : cluster.nodes) {
         cluster.until(SOON, "it is logged", () -> left.matcher(Files.readString(node.log)).find());
       }
