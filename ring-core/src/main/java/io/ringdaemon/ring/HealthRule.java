@@ -10,6 +10,7 @@ import io.ringdaemon.token.Tokens;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,9 @@ final class HealthRule {
   /** Between live nodes no message takes this many seconds. */
   private static final long CLOCK_BEHIND = 30;
 
+  /** After a node's return, messages that were held up can make its clock look slow for so long. */
+  private static final Duration LATE_MESSAGES = Duration.ofMinutes(1);
+
   /** The grace of a node that leaves the mesh while the ring can't show whether it restarts. */
   private static final Duration UNSEEN_RESTART = Duration.ofSeconds(30);
 
@@ -60,6 +64,7 @@ final class HealthRule {
     private boolean learns; // its timeout follows from the period
     private long timeout;
     private boolean clockBehind;
+    private OptionalLong returnedAt = OptionalLong.empty();
     private long clockAhead; // seconds; 0 within tolerance
     private long steps; // timestamps in a row that are one second after the one before
     private long stepsSince; // when the one before them arrived
@@ -161,10 +166,18 @@ final class HealthRule {
       note.stateSince = now;
     }
     note.timeout = note.learns ? note.period.timeout(shortestTimeout) : shortestTimeout;
+    boolean wasHealthy = note.health.healthy();
     judgeHealth(entry, note, node, now, nanos);
+    if (!wasHealthy && note.health.healthy()) {
+      note.returnedAt = OptionalLong.of(nanos);
+    }
+    boolean mayBeLate =
+        note.clockBehind
+            && note.returnedAt.stream().anyMatch(at -> nanos - at < LATE_MESSAGES.toNanos());
+    note.expires |= mayBeLate;
     boolean clockOff =
         (byNode ? note.clockAhead > 0 : !note.onlyCounts && aheadOfTolerance(entry, now))
-            || (note.clockBehind && note.health.healthy());
+            || (note.clockBehind && note.health.healthy() && !mayBeLate);
     note.expires |= clockOff && !byNode; // until its date has passed
     if (before != null
         && before.desc().equals(entry)

@@ -132,6 +132,20 @@ class MeshHealthTest {
   }
 
   @Test
+  void aMessageThatAPartitionHasHeldUpShowsNoSlowClock() {
+    nodes.put("n", State.DEAD);
+    write("a", "n", Duration.ZERO);
+    time.runFor(Duration.ofSeconds(42));
+    nodes.put("n", State.ALIVE);
+    clocks.put("n", -42L);
+    node.execute(() -> watcher.refresh("n"));
+    time.runFor(Duration.ofSeconds(55));
+    assertThat(view("a").clockOff()).isFalse();
+    time.runFor(Duration.ofSeconds(10));
+    assertThat(view("a").clockOff()).as("no later message has corrected it").isTrue();
+  }
+
+  @Test
   void theWarningAboutAClockEndsWithTheNextHeartbeatAfterItsCorrection() {
     write("foreign", "", Duration.ofMinutes(-10));
     time.runFor(Duration.ofSeconds(5));
