@@ -7,6 +7,9 @@ import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -96,6 +99,16 @@ class PythonWebIT {
                       unused ->
                           get("/owned?user=" + user.incrementAndGet()).join().startsWith("200 ")));
       return user.toString();
+    }
+
+    /** Sends no request: a connection that stays in use would keep uvicorn from stopping. */
+    boolean isClosed() throws IOException {
+      try {
+        new Socket(InetAddress.getLoopbackAddress(), port).close();
+        return false;
+      } catch (ConnectException refused) {
+        return true;
+      }
     }
 
     CompletableFuture<String> get(String path) {
@@ -226,8 +239,7 @@ class PythonWebIT {
 
     batch.forEach(server -> server.process.destroy());
     for (Server server : batch) {
-      cluster.until(
-          SOON, "its port is closed", () -> server.get("/").join().contains("ConnectException"));
+      cluster.until(SOON, "its port is closed", server::isClosed);
       assertThat(server.node.json("/api/v1/rings/users").path("instances").toString())
           .as("it has left the ring before")
           .contains(":" + peer.port)
