@@ -94,7 +94,7 @@ class MaintenanceTest {
       assertThat(first.askForMaintenance("1h").path("waitsInTurn").asBoolean()).isTrue();
       assertThat(first.ask("GET", "/metrics", "").body())
           .contains("ring_daemon_maintenance_until_timestamp_seconds{node=\"host-2\"}");
-      first.change("DELETE", "/api/v1/maintenance/host-2", "");
+      assertThat(first.change("DELETE", "/api/v1/maintenance/host-2", "").status()).isEqualTo(204);
       first.drainSafely("1h");
     }
   }

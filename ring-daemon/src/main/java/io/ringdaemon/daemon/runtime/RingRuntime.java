@@ -28,6 +28,8 @@ import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.AnnouncedHashes;
 import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.store.StoreException;
+import io.ringdaemon.text.Failures;
 import io.ringdaemon.vote.FirstVoters;
 import io.ringdaemon.vote.Vote;
 import io.ringdaemon.vote.VoteStore;
@@ -479,7 +481,15 @@ public final class RingRuntime {
   }
 
   private void warn(Throwable failure) {
-    LOG.log(Level.WARNING, "left ring " + store.ring() + " uncleanly", failure);
+    if (Failures.hasCause(failure, StoreException.class)) {
+      LOG.log(
+          Level.WARNING,
+          "The daemon couldn''t leave its ring in the store: {0} ring={1}",
+          Wording.stop(Failures.message(failure)),
+          store.ring());
+    } else {
+      LOG.log(Level.WARNING, "left ring " + store.ring() + " uncleanly", failure);
+    }
   }
 
   /**

@@ -300,7 +300,10 @@ final class OpenApiTest {
     assertThat(wrong).isEmpty();
     SortedSet<String> neverSeen = documentedAnswers();
     neverSeen.removeAll(called);
-    assertThat(neverSeen).isEmpty();
+    assertThat(neverSeen)
+        .as("those that need a second host or a hook; see MaintenanceTest and MessagesTest")
+        .containsExactly(
+            "DELETE /api/v1/maintenance/{node} 204", "POST /api/v1/problem-hooks/test 200");
   }
 
   /** Every status the document names but those that a fake daemon never has: late and busy. */
