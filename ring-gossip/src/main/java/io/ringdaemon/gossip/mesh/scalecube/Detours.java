@@ -145,6 +145,10 @@ final class Detours {
     return !path.relay.isEmpty() && world.nanoTime() - path.answeredAt < FRESH;
   }
 
+  private boolean hasJustLostRelay(Path path) {
+    return path.relayLostAt.stream().anyMatch(at -> world.nanoTime() - at < RELAY_GAP);
+  }
+
   private void tryDirectly(String address, Path path) {
     path.triedAt = world.nanoTime();
     links.prepare(address, Link.Lane.TRIAL);
@@ -157,9 +161,12 @@ final class Detours {
     if (link.relay().isPresent()) {
       path.relay = "";
       path.answersPeers = false;
-      path.relayLostAt = OptionalLong.of(world.nanoTime());
       links.route(address, Optional.empty());
-      askPeers.accept(address);
+      // If all relays fail, asking again at once would never end.
+      if (!hasJustLostRelay(path)) {
+        path.relayLostAt = OptionalLong.of(world.nanoTime());
+        askPeers.accept(address);
+      }
       return;
     }
     path.failures++;
@@ -235,9 +242,7 @@ final class Detours {
       }
       Optional<String> relay = links.relayTo(address).flatMap(this::nameAt);
       relay.ifPresent(name -> relays.put(address, name));
-      boolean changesRelay =
-          relay.isEmpty()
-              && path.relayLostAt.stream().anyMatch(at -> world.nanoTime() - at < RELAY_GAP);
+      boolean changesRelay = relay.isEmpty() && hasJustLostRelay(path);
       // A path that is mended by its first trial needs no warning.
       if (path.failures > FAILURES && !changesRelay) {
         relay
