@@ -70,6 +70,12 @@ public final class Requests {
     return send(json(to, method, body));
   }
 
+  /** Returns the first answer, even an undecided one. */
+  public static HttpResponse<String> sendOnce(HttpRequest.Builder to, String method, String body)
+      throws Exception {
+    return sendWhile(json(to, method, body), any -> false);
+  }
+
   private static HttpRequest.Builder json(HttpRequest.Builder to, String method, String body) {
     return to.header("Accept", "application/json")
         .header("Content-Type", "application/json")

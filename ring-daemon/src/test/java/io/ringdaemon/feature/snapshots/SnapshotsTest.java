@@ -98,12 +98,15 @@ class SnapshotsTest {
     return Outcome.of(args.toArray(String[]::new));
   }
 
+  private HttpRequest.Builder to(String target) {
+    return HttpRequest.newBuilder(URI.create("http://" + daemon.httpAddress() + target))
+        .header("Authorization", "Bearer " + OPERATOR);
+  }
+
   /** Waits for a leader. Apostrophes in the body stand for quotes. */
   private HttpResponse<String> ask(String request, String body) {
     String[] words = request.split(" ", 2);
-    var to =
-        HttpRequest.newBuilder(URI.create("http://" + daemon.httpAddress() + words[1]))
-            .header("Authorization", "Bearer " + OPERATOR);
+    HttpRequest.Builder to = to(words[1]);
     HttpResponse<String> answer =
         assertDoesNotThrow(() -> Requests.send(to, words[0], body.replace('\'', '"')));
     assertThat(answer.statusCode()).as(answer::body).isLessThan(500);
@@ -328,7 +331,10 @@ class SnapshotsTest {
           try (exchange) {
             String body =
                 new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            var answer = ask(exchange.getRequestMethod() + " " + exchange.getRequestURI(), body);
+            // A refusal must reach the command, which then begins a new transfer.
+            HttpRequest.Builder to = to(exchange.getRequestURI().toString());
+            var answer =
+                assertDoesNotThrow(() -> Requests.sendOnce(to, exchange.getRequestMethod(), body));
             if (value("setting").isEmpty() || isLost.getAndSet(true)) {
               byte[] bytes = answer.body().getBytes(StandardCharsets.UTF_8);
               Stream.of("X-Ring-Daemon", "Content-Type")
