@@ -209,7 +209,7 @@ public final class Drain implements Feature {
 
   @Override
   public void routes(Router router, DaemonState state) {
-    cluster.ifPresent(it -> node.world().loop().execute(() -> watch(it, state)));
+    cluster.ifPresent(it -> node.work().execute(Lane.OPERATIONS, () -> watch(it, state)));
     router
         .get(PATH, request -> onLoop(request, () -> status(List.of(), Wait.NONE).now()))
         .get(PATH + "/check", request -> onLoop(request, () -> check(state)))
@@ -354,8 +354,12 @@ public final class Drain implements Feature {
 
   /** This host leaves for good. Never fails. Any thread. */
   public CompletionStage<Void> onRetirement() {
-    return CompletableFuture.supplyAsync(() -> cluster.map(this::retire), node.world().loop())
-        .thenCompose(it -> it.orElse(CompletableFuture.completedFuture(Absences.NONE)))
+    return node.work()
+        .submit(
+            Ticket.of(Lane.OPERATIONS),
+            () -> false,
+            () ->
+                cluster.map(this::retire).orElse(CompletableFuture.completedFuture(Absences.NONE)))
         .handle((done, failure) -> null);
   }
 

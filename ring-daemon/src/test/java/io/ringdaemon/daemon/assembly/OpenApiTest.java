@@ -9,6 +9,7 @@ import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.ringdaemon.daemon.runtime.EtcdClusters;
 import io.ringdaemon.daemon.runtime.EtcdClustersTest;
+import io.ringdaemon.feature.drain.Absences;
 import io.ringdaemon.feature.hosts.HostChanges;
 import io.ringdaemon.feature.hosts.HostChangesTest;
 import io.ringdaemon.feature.pairs.FakePairs;
@@ -42,6 +43,7 @@ import io.ringdaemon.web.Views;
 import io.ringdaemon.web.http.Accounts;
 import io.ringdaemon.whole.LoneDaemon;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,7 +90,7 @@ final class OpenApiTest {
     }
   }
 
-  private static final LoneDaemon NODE = new LoneDaemon();
+  private static final LoneDaemon NODE = new LoneDaemon("on_problem=[{command: ['true']}]");
 
   private static Feature targets;
   private static Feature etcd;
@@ -109,6 +111,15 @@ final class OpenApiTest {
     etcd = EtcdClustersTest.feature(NODE, folder);
     addStuck(PoolKind.POOL);
     addStuck(PoolKind.ELECTION);
+    addMaintenance("away");
+  }
+
+  private static void addMaintenance(String host) {
+    long now = NODE.world.now().toEpochMilli();
+    String line = "GRANTED %d %d %s".formatted(now, now + 3_600_000, host);
+    Absences absences = Absences.CODEC.decode(line.getBytes(StandardCharsets.UTF_8));
+    Key<Absences> key = new Key<>(NODE.member.config().key() + "/maintenance", Absences.CODEC);
+    NODE.await(NODE.create(() -> NODE.store.cas(key, held -> absences)));
   }
 
   /** Without those that need voters, etcd or files of targets to give every answer. */
@@ -300,10 +311,7 @@ final class OpenApiTest {
     assertThat(wrong).isEmpty();
     SortedSet<String> neverSeen = documentedAnswers();
     neverSeen.removeAll(called);
-    assertThat(neverSeen)
-        .as("those that need a second host or a hook; see MaintenanceTest and MessagesTest")
-        .containsExactly(
-            "DELETE /api/v1/maintenance/{node} 204", "POST /api/v1/problem-hooks/test 200");
+    assertThat(neverSeen).isEmpty();
   }
 
   /** Every status the document names but those that a fake daemon never has: late and busy. */
@@ -472,6 +480,7 @@ final class OpenApiTest {
     calls.add(new Call("POST /api/v1/jobs/{job}/end", "/api/v1/jobs/k/end?epoch=" + epoch));
     calls.add(new Call("POST /api/v1/etcd/clusters/{id}/accept", "/api/v1/etcd/clusters/b/accept"));
     calls.add(new Call("DELETE /api/v1/maintenance/{node}", "/api/v1/maintenance/none"));
+    calls.add(new Call("DELETE /api/v1/maintenance/{node}", "/api/v1/maintenance/away"));
     calls.addAll(poolCalls());
     calls.addAll(electionCalls());
     calls.add(new Call("POST /jobs", "/jobs", FORM, "job=j&action=pause"));

@@ -45,8 +45,6 @@ class HandlersUseTheQueueTest {
             "Daemon.Daemon",
             "Daemon.leave",
             "Drain.start",
-            "Drain.routes",
-            "Drain.onRetirement",
             "Jobs.stop",
             "HaRuntime.stop",
             "LockRuntime.stop");
