@@ -87,7 +87,7 @@ def main() -> None:
             events.long_absence()
         else:
             cluster.set_up()
-        cluster.start(draw_items(chance))
+        cluster.start(draw_items(chance, 5 * max(3, hosts)))  # one for each worker, because the first event needs "work" to have one
         deadline = time.monotonic() + 60 * options.minutes
         names = options.events or itertools.chain({FIRST_EVENT}.difference(options.without), events.draw(options.without))
         for name in itertools.islice(names, options.count):

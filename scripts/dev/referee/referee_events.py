@@ -45,10 +45,10 @@ PURGE_SECONDS = 65  # within which each daemon drops its expired tombstones
 EARLY = {"fill", "slow-return", "full-disk", "full-disks", "damage", "cleanup", "delete", "old-files", "wipe-two", *CLOCK_EVENTS}
 
 
-def draw_items(chance: random.Random) -> Items:
-    """About one for each worker. Data makes a pool large."""
+def draw_items(chance: random.Random, count: int = 15) -> Items:
+    """By default one for each worker of three hosts. Data makes a pool large."""
     with_data = chance.random() < 0.5
-    return {f"camera-{it}": f"rtsp://camera/{chance.randrange(2)}" if with_data else "" for it in chance.sample(range(20), 15)}
+    return {f"camera-{it}": f"rtsp://camera/{chance.randrange(2)}" if with_data else "" for it in chance.sample(range(count + 5), count)}
 
 
 def release(commit: str = "") -> str:
