@@ -120,6 +120,19 @@ class DetoursTest {
   }
 
   @Test
+  void ifAllRelaysFailTheAttemptsHavePauses() {
+    cluster.gather(4);
+    cluster.network.relaysFail = true;
+    reachesOnlyN2("n1"); // so n3 and n4, which are asked about each other, need a relay themselves
+    cluster.time.runFor(Duration.ofSeconds(30));
+    assertThat(cluster.network.relayedDials).isBetween(1, 600);
+
+    cluster.network.relaysFail = false;
+    cluster.time.runFor(UNTIL_WARNED);
+    assertThat(arrives(node("n1"), node("n3"))).isTrue();
+  }
+
+  @Test
   void aMemberThatCrashesBehindARelayIsRemoved() {
     cluster.gather(3);
     separateN1FromN2();

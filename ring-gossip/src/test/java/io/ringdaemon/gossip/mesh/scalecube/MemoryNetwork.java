@@ -71,6 +71,12 @@ final class MemoryNetwork {
   /** Whether a cut refuses new connections, as a firewall's REJECT does, or is silent. */
   boolean rejects;
 
+  /** Whether each connection through a relay fails at once, although the relay answers. */
+  boolean relaysFail;
+
+  /** How many connections through a relay were tried. */
+  int relayedDials;
+
   /** Whether an unknown name looks like an outage of the name service. */
   boolean nameServiceFails;
 
@@ -272,6 +278,7 @@ final class MemoryNetwork {
         Duration timeout,
         Function<Pipe, PipeListener> connected,
         Consumer<Unreachable> failed) {
+      relayedDials++;
       String via = through.toString();
       boolean passes = canConnect(address, via) && canConnect(via, to.toString());
       time.after(
@@ -280,6 +287,7 @@ final class MemoryNetwork {
             MemoryWire relay = listening.get(via);
             MemoryWire there = listening.get(to.toString());
             if (passes
+                && !relaysFail
                 && relay != null
                 && there != null
                 && to.equals(relay.tickets.remove(ticket))) {
