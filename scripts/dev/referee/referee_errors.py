@@ -39,7 +39,7 @@ REFUSALS = {
 # A log record ends where the next one begins, or an exception that no thread has caught.
 RECORD_START = re.compile(r"^(?=\d{4}-\d\d-\d\dT|Exception in thread|referee: )", re.MULTILINE)
 # A full disk, and a daemon that is stopped while its peers or its store are away.
-EXPLAINED = re.compile(r"No space left on device|(uncleanly|did not stop cleanly) error=.*(Timeout|IO|Connect|Store|Mesh)Exception")
+EXPLAINED = re.compile(r"No space left on device|(uncleanly|did not stop cleanly)\. error=.*(Timeout|IO|Connect|Store|Mesh)Exception")
 
 
 def passing_refusal(command: str, output: str) -> str:

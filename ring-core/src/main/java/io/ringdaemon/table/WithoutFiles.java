@@ -68,7 +68,7 @@ final class WithoutFiles<V> implements Recovery<V> {
   public void keepReplaced(V table) {
     LOG.log(
         System.Logger.Level.WARNING,
-        "a leader has gone on without the copy of {0} that this node had",
+        "A leader has gone on without this node''s copy of a table. key={0}",
         key);
   }
 
@@ -81,7 +81,7 @@ final class WithoutFiles<V> implements Recovery<V> {
   public void keepUndoneEdits(String text) {
     LOG.log(
         System.Logger.Level.WARNING,
-        "a merge has undone edits in {0}: {1}",
+        "A merge has undone edits in {0}: {1}",
         key,
         text.lines().findFirst().orElse(""));
   }

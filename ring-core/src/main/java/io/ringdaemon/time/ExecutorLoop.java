@@ -52,7 +52,7 @@ public final class ExecutorLoop implements Loop {
     } catch (RuntimeException failed) {
       // The last tasks of a loop that was shut down can't add others, which is no fault.
       if (!(failed instanceof RejectedExecutionException && executor.isShutdown())) {
-        LOG.log(Level.ERROR, "a task of the loop failed", failed);
+        LOG.log(Level.ERROR, "A task of the loop has failed.", failed);
       }
     } finally {
       running = null;

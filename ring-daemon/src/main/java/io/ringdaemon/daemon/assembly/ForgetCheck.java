@@ -152,7 +152,7 @@ final class ForgetCheck {
     } catch (IOException unreadable) {
       LOG.log(
           Level.WARNING,
-          "a message about sightings from {0} can't be read: {1}",
+          "A message about sightings can''t be read: {1}. peer={0}",
           from.name(),
           unreadable);
     }

@@ -92,7 +92,7 @@ final class HttpCredentials {
   private void changed() {
     LOG.log(
         Level.INFO,
-        "http uses {0}; {1}",
+        "HTTP uses {0}; {1}.",
         files.value().tls().map(TlsCredentials::description).orElse("no TLS"),
         accounts());
     onChange.run();

@@ -125,8 +125,8 @@ final class HttpFront {
     if (exposed && server.credentials() && !server.tls()) {
       LOG.log(
           Level.WARNING,
-          "credentials cross the network in plain text: set server.tls_cert_path, or put TLS before"
-              + " HTTP");
+          "Credentials cross the network in plain text: set server.tls_cert_path, or put TLS before"
+              + " HTTP.");
     }
   }
 

@@ -48,7 +48,7 @@ final class Parts {
       try {
         stops.pop().run();
       } catch (RuntimeException failure) {
-        LOG.log(Level.WARNING, "a part of the daemon did not stop cleanly", failure);
+        LOG.log(Level.WARNING, "A part of the daemon did not stop cleanly.", failure);
       }
     }
   }

@@ -97,7 +97,10 @@ public final class Reloads {
         "The configuration was reloaded. changed_options={0}",
         change.taken().isEmpty() ? "none" : String.join(",", change.taken()));
     if (!change.left().isEmpty()) {
-      LOG.log(Level.WARNING, "only a restart changes {0}", String.join(",", change.left()));
+      LOG.log(
+          Level.WARNING,
+          "The reload is incomplete: only a restart changes {0}.",
+          String.join(",", change.left()));
     }
     CompletableFuture<String> done = new CompletableFuture<>();
     node.world()
@@ -132,7 +135,8 @@ public final class Reloads {
   public CompletionStage<String> refuseReload(List<String> problems) {
     refusedReload = problems.get(0);
     problems.forEach(
-        problem -> LOG.log(Level.ERROR, "reload refused, nothing has changed: {0}", problem));
+        problem ->
+            LOG.log(Level.ERROR, "The reload is refused, and nothing has changed: {0}", problem));
     return CompletableFuture.completedFuture(problems.get(0));
   }
 

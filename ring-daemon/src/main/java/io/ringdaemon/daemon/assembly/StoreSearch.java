@@ -186,7 +186,7 @@ final class StoreSearch implements Feature {
       if (!newlySkipped.isEmpty()) {
         LOG.log(
             System.Logger.Level.INFO,
-            "skipped keys without a ring: {0}",
+            "The search has skipped keys without a ring: {0}.",
             Wording.names(newlySkipped));
       }
       List<Finding> before = problems;

@@ -103,7 +103,7 @@ final class StopOnSignal {
       if (!left) {
         LOG.log(
             Level.ERROR,
-            "could not leave cleanly: {0}",
+            "The daemon could not leave cleanly: {0}.",
             stalled(running)
                 ? "the ring loop does not run"
                 : "not done within " + MAX_LEAVE_SECONDS + " s");

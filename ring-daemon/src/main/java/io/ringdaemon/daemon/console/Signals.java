@@ -41,7 +41,7 @@ public final class Signals {
       System.getLogger(Signals.class.getName())
           .log(
               System.Logger.Level.WARNING,
-              "{0} can't be handled here: it ends this process at once",
+              "{0} can''t be handled here, so it ends this process at once.",
               String.join(", ", names));
     }
     return all;

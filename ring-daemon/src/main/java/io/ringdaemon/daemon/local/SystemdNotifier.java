@@ -39,7 +39,10 @@ final class SystemdNotifier {
     try {
       new ProcessBuilder("systemd-notify", state).inheritIO().start();
     } catch (IOException missing) {
-      LOG.log(Level.WARNING, "systemd waits for a notice, but: {0}", missing.getMessage());
+      LOG.log(
+          Level.WARNING,
+          "The notice that systemd waits for can''t be sent: {0}",
+          missing.getMessage());
     }
   }
 }

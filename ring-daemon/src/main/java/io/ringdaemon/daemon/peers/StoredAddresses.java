@@ -164,7 +164,7 @@ final class StoredAddresses {
                   if (failure != null) {
                     LOG.log(
                         Level.WARNING,
-                        "the gossip address of node={0} can''t be removed, retrying later: {1}",
+                        "A gossip address can''t be removed, and is tried again later: {1}. node={0}",
                         node,
                         Printable.text(String.valueOf(Failures.unwrapped(failure).getMessage())));
                   }

@@ -83,7 +83,10 @@ public record Gossip(PeerMesh mesh, GossipKvStore store) {
     List<String> removed = new ArrayList<>(running.joinMembers());
     removed.removeAll(next.joinMembers());
     if (!removed.isEmpty()) {
-      LOG.log(Level.INFO, "seeds {0} are tried until a restart", String.join(",", removed));
+      LOG.log(
+          Level.INFO,
+          "Removed seeds are still tried until a restart. seeds={0}",
+          String.join(",", removed));
     }
     boolean replaced = !removed.isEmpty() && removed.size() == running.joinMembers().size();
     return mesh.secure(next.clusterLabel(), next.security())
@@ -95,7 +98,7 @@ public record Gossip(PeerMesh mesh, GossipKvStore store) {
               if (replaced && mesh.peers().stream().anyMatch(peer -> peer.state().reachable())) {
                 LOG.log(
                     Level.WARNING,
-                    "seeds {0} are used after a restart: they may belong to another cluster",
+                    "New seeds are used only after a restart, because they may belong to another cluster. seeds={0}",
                     String.join(",", added));
               } else {
                 var unused = mesh.join(added);

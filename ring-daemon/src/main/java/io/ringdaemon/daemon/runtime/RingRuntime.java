@@ -488,7 +488,8 @@ public final class RingRuntime {
           Wording.stop(Failures.message(failure)),
           store.ring());
     } else {
-      LOG.log(Level.WARNING, "left ring " + store.ring() + " uncleanly", failure);
+      LOG.log(
+          Level.WARNING, "The daemon has left the ring " + store.ring() + " uncleanly.", failure);
     }
   }
 

@@ -258,7 +258,10 @@ public record RingStore(
         && next.store() == Store.MULTI
         && !multi.settings().equals(Stores.settings(next))) {
       if (!multi.has(next.multi().primary()) || !multi.has(next.multi().secondary())) {
-        LOG.log(Level.WARNING, "ring {0} keeps its stores: only a restart adds another one", ring);
+        LOG.log(
+            Level.WARNING,
+            "A ring keeps its stores, because only a restart adds one. ring={0}",
+            ring);
         return;
       }
       var unused =
@@ -266,7 +269,7 @@ public record RingStore(
               .use(Stores.settings(next))
               .exceptionally(
                   failure -> {
-                    LOG.log(Level.WARNING, "ring {0} keeps its stores: {1}", ring, failure);
+                    LOG.log(Level.WARNING, "A ring keeps its stores: {1}. ring={0}", ring, failure);
                     return null;
                   });
     }

@@ -179,7 +179,7 @@ final class JobHooks {
       failures.put(place, failure.get().text());
       LOG.log(
           System.Logger.Level.WARNING,
-          "the event {0} isn''t repeated: {1}",
+          "The event {0} isn''t repeated: {1}.",
           JobEvents.id(attempt.job(), attempt.event()),
           failure.get().text());
     } else {

@@ -42,7 +42,7 @@ final class DeliveryHealth {
     Logged last = logged.get();
     if ((last == null || nanos - last.nanos >= LOG_INTERVAL)
         && logged.compareAndSet(last, new Logged(nanos, false))) {
-      LOG.log(Level.WARNING, "samples are not delivered: {0}", text);
+      LOG.log(Level.WARNING, "Samples are not delivered: {0}", text);
     }
   }
 
@@ -52,7 +52,7 @@ final class DeliveryHealth {
     if (last != null
         && !last.recovered
         && logged.compareAndSet(last, new Logged(last.nanos, true))) {
-      LOG.log(Level.INFO, "samples are delivered again");
+      LOG.log(Level.INFO, "Samples are delivered again.");
     }
   }
 

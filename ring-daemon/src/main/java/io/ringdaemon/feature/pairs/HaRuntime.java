@@ -147,7 +147,10 @@ final class HaRuntime implements PairSource {
                     change.before(),
                     change.silence().toSeconds()));
     if (changes.size() > LOGGED_CHANGES) {
-      LOG.log(Level.INFO, "elected replicas of {0} more", changes.size() - LOGGED_CHANGES);
+      LOG.log(
+          Level.INFO,
+          "Replicas were elected in {0} more clusters.",
+          changes.size() - LOGGED_CHANGES);
     }
   }
 

@@ -198,7 +198,7 @@ final class RemoteWriteProxy implements HttpHandler {
     if (failure instanceof CancellationException) {
       return Response.empty(499); // the client has gone
     }
-    LOG.log(Level.ERROR, "a remote write request failed", failure);
+    LOG.log(Level.ERROR, "A remote write request has failed.", failure);
     return Response.text(500, "Something went wrong. See the log of ring-daemon.\n");
   }
 

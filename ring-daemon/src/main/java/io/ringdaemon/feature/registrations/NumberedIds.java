@@ -115,7 +115,7 @@ final class NumberedIds {
 
   private void received(NodeLife from, byte[] message) {
     if (message.length == 0 || message.length > MAX_MESSAGE) {
-      LOG.log(Level.WARNING, "a message about an ID from {0} can''t be read", from.name());
+      LOG.log(Level.WARNING, "A message about an ID can''t be read. peer={0}", from.name());
       return;
     }
     String name = new String(message, 1, message.length - 1, UTF_8);

@@ -287,7 +287,7 @@ public final class MultiKvStore implements KvStore {
           if (failure != null) {
             LOG.log(
                 Level.WARNING,
-                "primary store stays {0}: copying its values to {1} failed: {2}",
+                "The primary store stays {0}, because copying its values to {1} has failed: {2}",
                 settings.primary(),
                 next.primary(),
                 failure.getMessage());

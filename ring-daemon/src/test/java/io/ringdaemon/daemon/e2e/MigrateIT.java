@@ -123,7 +123,7 @@ class MigrateIT {
       cluster.until(
           START,
           "a wrong file changes nothing",
-          () -> cluster.nodes.get(0).tail().contains("reload refused, nothing has changed"));
+          () -> cluster.nodes.get(0).tail().contains("refused, and nothing has changed"));
       assertThat(cluster.nodes.get(0).forget("nobody").statusCode()).isEqualTo(404);
       cluster.settled(cluster.nodes, START);
     }

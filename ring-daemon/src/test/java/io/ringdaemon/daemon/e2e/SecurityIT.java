@@ -50,7 +50,7 @@ class SecurityIT {
       Files.writeString(tls.certificate(), "-----BEGIN CERTIFICATE-----\n");
       says(cluster, first, tls.certificate() + ":1: ", "what was read before stays in use");
       first.signal("HUP");
-      logs(cluster, first, "reload refused, nothing has changed: memberlist: " + tls.certificate());
+      logs(cluster, first, "refused, and nothing has changed: memberlist: " + tls.certificate());
       Files.writeString(tls.certificate(), good);
       first.signal("HUP");
       logs(cluster, first, "reloaded. changed_options=none");
@@ -131,7 +131,7 @@ class SecurityIT {
       cluster.until(START, "two is up", () -> other.status("/ready") == 200);
       Files.writeString(file, "memberlist: {cluster_lable: b}\n");
       node.signal("HUP");
-      logs(cluster, node, "reload refused, nothing has changed: " + file + ":1", "did you mean");
+      logs(cluster, node, "refused, and nothing has changed: " + file + ":1", "did you mean");
       assertThat(node.status("/live")).isEqualTo(200);
       assertThat(node.page("/")).contains("The last reload was refused");
       Files.writeString(

@@ -520,7 +520,7 @@ public final class MemberlistEngine implements MeshEngine {
     String name = conflict.ignored().node();
     if (logLimiter.allows(name, world.nanoTime())) {
       LOG.warn(
-          "two nodes are called {}: one at {}, one at {}; the latter is ignored",
+          "Two nodes have one name, so the second is ignored. peer={} first={} second={}",
           name,
           conflict.known().address().map(Address::toString).orElse("?"),
           conflict.ignored().endpoint().address().map(Address::toString).orElse("?"));

@@ -423,7 +423,7 @@ public final class PeerMesh implements Mesh {
   private void useCredentials() {
     services.use(credentials.value());
     if (!(credentials.value() instanceof Credentials.None)) {
-      LOG.info("gossip uses {}", credentials.value().description());
+      LOG.info("This node's gossip uses {}.", credentials.value().description());
       credentialProblem().ifPresent(LOG::warn);
     }
   }

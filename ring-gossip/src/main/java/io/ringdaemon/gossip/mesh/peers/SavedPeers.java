@@ -77,7 +77,7 @@ final class SavedPeers {
     busy = false;
     dirty |= !failure.isEmpty();
     if (!failure.isEmpty() && !failing) {
-      LOG.warn("peers can't be saved for the next start, retrying: {}", failure);
+      LOG.warn("The peers can't be saved for the next start, which is tried again: {}", failure);
     }
     failing = !failure.isEmpty();
   }
@@ -92,7 +92,8 @@ final class SavedPeers {
           saved.seeds(),
           saved.former());
     } catch (RuntimeException e) {
-      LOG.warn("saved peers can't be read; continuing without them: {}", e.getMessage());
+      LOG.warn(
+          "The saved peers can't be read, so this node goes on without them: {}", e.getMessage());
       return PeerMemory.Saved.NOTHING;
     }
   }
@@ -111,7 +112,7 @@ final class SavedPeers {
               });
     } catch (RejectedExecutionException e) {
       busy = false;
-      LOG.warn("too many blocking tasks", e);
+      LOG.warn("There are too many blocking tasks.", e);
     }
   }
 }

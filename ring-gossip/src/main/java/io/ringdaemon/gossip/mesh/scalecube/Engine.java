@@ -79,7 +79,7 @@ final class Engine {
           e -> {
             if (!(e instanceof MeshTransport.UndeliveredException)) {
               ORPHANED.increment();
-              LOG.warn("unhandled error in scalecube", e);
+              LOG.warn("The membership layer has an unhandled error.", e);
             }
           });
     }
@@ -192,6 +192,6 @@ final class Engine {
 
   private void failed(Throwable e) {
     metrics.failures.increment();
-    LOG.error("membership layer failed", e);
+    LOG.error("The membership layer has failed.", e);
   }
 }

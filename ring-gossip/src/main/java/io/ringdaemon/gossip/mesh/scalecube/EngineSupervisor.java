@@ -141,7 +141,7 @@ final class EngineSupervisor {
       lastTest = now;
       if (!transport.unanswered().isEmpty() && age > MIN_RESTART_INTERVAL.toNanos()) {
         LOG.error(
-            "node={} restarting the membership layer: it doesn't answer with {}",
+            "The membership layer of {} restarts, because it doesn't answer with {}.",
             parts.config.nodeName(),
             transport.unanswered());
         restart();

@@ -23,7 +23,7 @@ public final class TaskRunner {
       callback.run();
     } catch (RuntimeException e) {
       metrics.failures.increment();
-      LOG.error("node={} callback failed", node, e);
+      LOG.error("A callback has failed. node={}", node, e);
     }
   }
 
@@ -33,7 +33,7 @@ public final class TaskRunner {
       network.blocking().execute(() -> run(task));
     } catch (RejectedExecutionException e) {
       metrics.failures.increment();
-      LOG.error("node={} too many blocking tasks", node, e);
+      LOG.error("There are too many blocking tasks. node={}", node, e);
     }
   }
 }
