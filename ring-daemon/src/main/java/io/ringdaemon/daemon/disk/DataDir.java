@@ -27,6 +27,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -356,7 +357,7 @@ public final class DataDir implements AutoCloseable {
 
   private <T> CompletionStage<Optional<T>> onDisk(Callable<Optional<T>> work) {
     CompletableFuture<Optional<T>> done = new CompletableFuture<>();
-    disk.execute(
+    Runnable task =
         () -> {
           try {
             Optional<T> result = work.call();
@@ -365,7 +366,12 @@ public final class DataDir implements AutoCloseable {
             IOException told = new IOException(text(failed), failed);
             loop.execute(() -> done.completeExceptionally(told));
           }
-        });
+        };
+    try {
+      disk.execute(task);
+    } catch (RejectedExecutionException closed) { // the loop's timers outlast the directory
+      done.completeExceptionally(new IOException("the daemon is stopping", closed));
+    }
     return done;
   }
 

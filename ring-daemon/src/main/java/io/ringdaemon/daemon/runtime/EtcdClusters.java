@@ -57,6 +57,7 @@ public final class EtcdClusters {
   private Map<String, Saved> saved;
   private long savedAt;
   private boolean saveFailed;
+  private boolean isStopped;
   private volatile List<Finding> findings = List.of();
 
   /**
@@ -144,6 +145,9 @@ public final class EtcdClusters {
   }
 
   private void check(OtherDaemons others, ClusterQuestions questions, MoveNotices notices) {
+    if (isStopped) {
+      return;
+    }
     List<Finding> found = new ArrayList<>();
     try {
       for (EtcdGuard guard : guards.values()) {
@@ -204,6 +208,12 @@ public final class EtcdClusters {
     saved = now;
     savedAt = world.nanoTime();
     return file.write(lines).whenComplete((done, failure) -> onSaved(Optional.ofNullable(failure)));
+  }
+
+  /** On the loop. */
+  private CompletionStage<Void> stop() {
+    isStopped = true;
+    return save();
   }
 
   private void onSaved(Optional<Throwable> failure) {
@@ -268,7 +278,7 @@ public final class EtcdClusters {
 
     @Override
     public CompletionStage<Void> stop() {
-      return work.submit(Ticket.of(Lane.OPERATIONS), () -> false, EtcdClusters.this::save);
+      return work.submit(Ticket.of(Lane.OPERATIONS), () -> false, EtcdClusters.this::stop);
     }
   }
 }

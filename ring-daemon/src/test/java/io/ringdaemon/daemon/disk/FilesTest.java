@@ -59,6 +59,14 @@ class FilesTest {
   }
 
   @Test
+  void aWriteAfterTheStopFailsWithoutThrowing() {
+    DataDir dir = DataDir.open(folder, loop);
+    dir.close();
+    CompletionStage<Void> late = dir.write(folder.resolve("f"), () -> "late");
+    assertThatThrownBy(() -> get(late)).hasMessageContaining("the daemon is stopping");
+  }
+
+  @Test
   void ofManyWritesThatWaitForTheDiskOnlyTheLastIsMade() throws Exception {
     Path file = folder.resolve("f");
     AtomicInteger made = new AtomicInteger();
