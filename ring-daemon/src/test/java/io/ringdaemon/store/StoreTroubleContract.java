@@ -52,6 +52,9 @@ public abstract class StoreTroubleContract {
   /** A client of the one at {@code port}. */
   protected abstract Backend backend(World world, int port, Duration requestTimeout);
 
+  /** Does the daemon's part, if the latest {@link #backend} refuses a server that has lost data. */
+  protected void acceptAnotherHistory(RealClient client) {}
+
   @AfterEach
   void close() throws Exception {
     for (int i = open.size() - 1; i >= 0; i--) {
@@ -167,6 +170,7 @@ public abstract class StoreTroubleContract {
     server.stop();
     server.wipe();
     server.start();
+    acceptAnotherHistory(one);
     RealClient.until("the entries are gone", () -> !sees(one, "a") && !sees(one, "b"));
     put(one, "c").join();
     assertThat(sees(one, "c")).isTrue();

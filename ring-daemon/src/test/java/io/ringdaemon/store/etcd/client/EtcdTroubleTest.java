@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
 /** What becomes of a ring in etcd when etcd, the way to it, or its content is not as wished. */
 @Tag("slow")
 class EtcdTroubleTest extends StoreTroubleContract {
+  private volatile ClusterTrust latestTrust = new ClusterTrust();
+
   @Override
   protected EtcdServer start() throws IOException {
     return EtcdServer.start(folder);
@@ -29,10 +31,18 @@ class EtcdTroubleTest extends StoreTroubleContract {
 
   @Override
   protected Backend backend(World world, int port, Duration requestTimeout) {
+    latestTrust = new ClusterTrust();
     return new EtcdBackend(
         new EtcdConfig(
             List.of("127.0.0.1:" + port), requestTimeout, requestTimeout, "", "", Optional.empty()),
-        new ClusterTrust());
+        latestTrust);
+  }
+
+  @Override
+  protected void acceptAnotherHistory(RealClient client) {
+    untilTrouble(client, "older revision");
+    assertThat(sees(client, "a")).as("until the daemon has asked its peers").isTrue();
+    RealClient.until("it is accepted", () -> latestTrust.acceptSuccessor(/* isMove= */ false));
   }
 
   private EtcdServer etcd() throws Exception {
