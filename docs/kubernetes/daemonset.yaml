@@ -84,7 +84,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: ring-daemon
-          image: registry.example/ring-daemon:0.11.0
+          image: registry.example/ring-daemon:0.12.0
           args:
             - run
             - --config.file=/etc/ring-daemon/ring-daemon.yaml

@@ -79,7 +79,7 @@ spec:
             preStop:
               exec: {command: [sleep, "5"]}
         - name: ring-daemon
-          image: registry.example/ring-daemon:0.11.0
+          image: registry.example/ring-daemon:0.12.0
           ports:
             - {name: http, containerPort: 7980}
             - {name: gossip, containerPort: 7946}
