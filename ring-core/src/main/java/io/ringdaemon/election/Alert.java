@@ -11,6 +11,7 @@ public record Alert(Kind kind, String text) {
     SETTINGS_DIFFER,
     VOTER_MISSING,
     STEP_DOWNS,
-    STALLS
+    STALLS,
+    OLDER_DAEMON
   }
 }

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
  * Registers an instance in its ring with all its tokens: as JOINING, or as ACTIVE if they never
  * left the ring ({@link OwnEntry#canResume}). An unhealthy instance is registered without them, and
  * claims them later ({@link Phase.Waiting}). Waits while an earlier process with the same instance
- * id is alive, and while peers have a ring that hasn't arrived. Confined to the loop.
- * <b>Bounds:</b> one timer.
+ * id is alive, while peers have a ring that hasn't arrived, and while {@link OlderDaemons} keep it
+ * out. Confined to the loop. <b>Bounds:</b> one timer.
  */
 final class Joiner {
   private static final Duration RETRY = Duration.ofMillis(250);
@@ -68,6 +68,12 @@ final class Joiner {
       retry();
       return;
     }
+    Optional<String> older = olderDaemons(context.watcher().desc());
+    if (older.isPresent()) {
+      context.status().pending(PendingReason.Kind.OLDER_DAEMON, older.get());
+      retry();
+      return;
+    }
     restarts.resume();
     OwnEntry own = context.own();
     List<String> formerIds = new ArrayList<>();
@@ -80,9 +86,10 @@ final class Joiner {
               formerIds.clear();
               knownToRing = ring.entry(context.config().instanceId()).isPresent();
               waits[0] =
-                  waited < MAX_WAITS
-                      && (restarts.missesEntry(ring)
-                          || ring.entries().stream().anyMatch(this::mayBeFormer));
+                  olderDaemons(ring).isPresent() // a store's ring can be ahead of the view
+                      || (waited < MAX_WAITS
+                          && (restarts.missesEntry(ring)
+                              || ring.entries().stream().anyMatch(this::mayBeFormer)));
               if (waits[0]) {
                 return ring;
               }
@@ -245,6 +252,14 @@ final class Joiner {
                 .filter(entry -> entry.addr().equals(context.config().addr()))
                 .count()
             <= 1;
+  }
+
+  /** Why older daemons keep the instance out of this ring; empty if none do. */
+  private Optional<String> olderDaemons(RingDesc ring) {
+    return OlderDaemons.find(
+            ring, context.watcher().ring(), context.liveness(), context.config().instanceId())
+        .filter(any -> !context.own().wasInRingWithThisRelease())
+        .flatMap(OlderDaemons::reasonToStayOut);
   }
 
   private void retry() {

@@ -36,6 +36,7 @@ final class OwnEntry {
   private final Map<Long, Long> versions;
   private Tokens remembered = Tokens.NONE;
   private ReadOnly readOnly = ReadOnly.NEVER;
+  private long savedLevel;
   private String failingCheck = "";
   private Optional<Restart> restart = Optional.empty();
   private long firstPut = Long.MAX_VALUE;
@@ -54,6 +55,7 @@ final class OwnEntry {
     long now = world.now().getEpochSecond();
     long updated = saved.readOnly().updated();
     remembered = saved.tokens();
+    savedLevel = saved.protocolLevel();
     readOnly = new ReadOnly(saved.readOnly().on(), updated < 0 || updated > now ? now : updated);
   }
 
@@ -64,6 +66,11 @@ final class OwnEntry {
   /** Whether these are tokens that this instance had before its restart. */
   boolean hasSaved(Tokens tokens) {
     return !tokens.isEmpty() && tokens.ints().allMatch(remembered::contains);
+  }
+
+  /** Whether an earlier process of this release had the instance in the ring. */
+  boolean wasInRingWithThisRelease() {
+    return ProtocolLevel.latest().isSupportedBy(savedLevel);
   }
 
   boolean hasSavedTokens() {
@@ -131,7 +138,7 @@ final class OwnEntry {
 
   /** What must be saved for the next start. */
   SavedInstance toSave() {
-    return new SavedInstance(remembered, readOnly);
+    return new SavedInstance(remembered, readOnly, ProtocolLevel.latest().number());
   }
 
   /** The flag in the ring, or the last known one if the ring has lost it. */

@@ -14,6 +14,8 @@ public record PendingReason(Kind kind, String text) {
     /** The store refuses the instance's entry. */
     REFUSED,
     /** Another node, or an earlier process of this one, is alive and has the same instance id. */
-    RIVAL
+    RIVAL,
+    /** A daemon from before the last release is running in the ring; see {@link OlderDaemons}. */
+    OLDER_DAEMON
   }
 }

@@ -23,6 +23,7 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.lifecycle.Lifecycler;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
+import io.ringdaemon.lifecycle.OlderDaemons;
 import io.ringdaemon.lifecycle.PendingReason;
 import io.ringdaemon.lifecycle.Phase;
 import io.ringdaemon.lifecycle.TokenStore;
@@ -134,6 +135,7 @@ public final class RingMember {
   private final AtomicLong index = new AtomicLong(1);
   private final Loading loading;
   private volatile boolean clusterFound;
+  private volatile Optional<OlderDaemons> olderDaemons = Optional.empty(); // at the last check
   private @Nullable PeriodicTask checks;
   private long forgottenAt; // when an instance was last removed, or none was due
   private int instances; // at the last check
@@ -404,6 +406,7 @@ public final class RingMember {
 
   private void checkCluster() {
     clusterFound = store.clusterTrouble().isEmpty();
+    olderDaemons = OlderDaemons.find(watcher.desc(), ring(), liveness, config.selfId());
   }
 
   private void checkRing() {
@@ -597,6 +600,16 @@ public final class RingMember {
     return clusterFound;
   }
 
+  /** Why {@link OlderDaemons} keep this node out of the ring; empty if none do. Any thread. */
+  public Optional<String> keptOut() {
+    return lifecycler == null
+        ? olderDaemons.flatMap(OlderDaemons::reasonToStayOut)
+        : lifecycler
+            .pendingReason()
+            .filter(reason -> reason.kind() == PendingReason.Kind.OLDER_DAEMON)
+            .map(PendingReason::text);
+  }
+
   /** Whether a node other than {@code heard} may know more than this one; see {@link Loading}. */
   public boolean missesNodes(Set<String> heard) {
     return loading.missesNodes(heard, config.selfId());
@@ -680,6 +693,14 @@ public final class RingMember {
           .filter(reason -> reason.kind() == PendingReason.Kind.RIVAL)
           .ifPresent(it -> found.add(new Alert(Kind.RIVAL, "Not in the ring: " + it.text() + ".")));
     }
+    keptOut()
+        .map(why -> "This daemon stays out of the ring, because " + why + ".")
+        .or(
+            () ->
+                olderDaemons.map(
+                    it ->
+                        it.describe() + ". Stop the daemon there, and start it with this release."))
+        .ifPresent(text -> found.add(new Alert(Kind.OLDER_DAEMON, text)));
     leadership()
         .flatMap(Leadership::obstacle)
         .filter(Obstacle::needsRepair)

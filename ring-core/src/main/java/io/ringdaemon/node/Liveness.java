@@ -129,6 +129,11 @@ public interface Liveness {
     return false;
   }
 
+  /** The names of the running daemons that gossip refuses, because their release is too old. */
+  default List<String> olderDaemons() {
+    return List.of();
+  }
+
   /** For stores without a mesh, where only heartbeats count. */
   static Liveness unknown() {
     return node -> Report.UNKNOWN;

@@ -30,6 +30,7 @@ final class Life {
   static final class Disk implements TokenStore {
     Optional<Tokens> tokens = Optional.empty();
     ReadOnly readOnly = ReadOnly.NEVER;
+    long level;
     boolean full;
     boolean damaged;
     int attempts;
@@ -43,7 +44,7 @@ final class Life {
         return CompletableFuture.failedFuture(new IOException("no tokens in here"));
       }
       return CompletableFuture.completedFuture(
-          tokens.map(saved -> new SavedInstance(saved, readOnly)));
+          tokens.map(saved -> new SavedInstance(saved, readOnly, level)));
     }
 
     @Override
@@ -54,6 +55,7 @@ final class Life {
       }
       tokens = Optional.of(instance.tokens());
       readOnly = instance.readOnly();
+      level = instance.protocolLevel();
       return written;
     }
   }

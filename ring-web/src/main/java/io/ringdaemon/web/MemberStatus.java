@@ -1,5 +1,6 @@
 package io.ringdaemon.web;
 
+import io.ringdaemon.internal.Build;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.ringdaemon.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.internal.Build;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

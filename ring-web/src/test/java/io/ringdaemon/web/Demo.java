@@ -1,6 +1,7 @@
 package io.ringdaemon.web;
 
 import io.ringdaemon.election.Majority.VoterStatus;
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.token.Tokens;

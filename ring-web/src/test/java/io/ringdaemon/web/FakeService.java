@@ -8,6 +8,7 @@ import io.ringdaemon.election.LeaderRecord;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.election.WorkLease;
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.partition.PartitionRing;
 import io.ringdaemon.partition.PartitionRingDesc;

@@ -2,6 +2,7 @@ package io.ringdaemon.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.token.Tokens;

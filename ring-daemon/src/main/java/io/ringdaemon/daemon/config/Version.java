@@ -1,7 +1,7 @@
 package io.ringdaemon.daemon.config;
 
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.internal.ProtocolLevel;
-import io.ringdaemon.web.Build;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -19,8 +19,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * An instance's tokens and read-only flag in a file: dskit's form {@code {"tokens":[1,2,3]}}, with
- * fields that dskit ignores once the flag was ever set (docs/dev/formats.md). A file that is
- * something else is put aside as {@code .corrupt}, never overwritten.
+ * fields that dskit ignores (docs/dev/formats.md). A file that is something else is put aside as
+ * {@code .corrupt}, never overwritten.
  */
 public final class TokensFile implements TokenStore {
   private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -29,7 +29,8 @@ public final class TokensFile implements TokenStore {
       @JsonProperty(value = "tokens", required = true) List<Long> tokens,
       @JsonProperty("read_only") @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean readOnly,
       @JsonProperty("read_only_updated_timestamp") @JsonInclude(JsonInclude.Include.NON_DEFAULT)
-          long readOnlyUpdated) {
+          long readOnlyUpdated,
+      @JsonProperty("protocol_level") @JsonInclude(JsonInclude.Include.NON_DEFAULT) long level) {
     Content {
       tokens = List.copyOf(tokens);
     }
@@ -61,7 +62,8 @@ public final class TokensFile implements TokenStore {
       Content content = JSON.readValue(text, Content.class);
       return new SavedInstance(
           Tokens.of(content.tokens().stream().mapToLong(Long::longValue).toArray()),
-          new ReadOnly(content.readOnly(), content.readOnlyUpdated()));
+          new ReadOnly(content.readOnly(), content.readOnlyUpdated()),
+          content.level());
     } catch (JacksonException malformed) {
       throw new IllegalArgumentException(malformed);
     }
@@ -72,7 +74,8 @@ public final class TokensFile implements TokenStore {
         new Content(
             instance.tokens().longs().boxed().toList(),
             instance.readOnly().on(),
-            instance.readOnly().updated()));
+            instance.readOnly().updated(),
+            instance.protocolLevel()));
   }
 
   private IOException putAside() {

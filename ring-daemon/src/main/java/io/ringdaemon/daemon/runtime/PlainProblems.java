@@ -38,6 +38,12 @@ public final class PlainProblems {
               text,
               "This node owns no keys, and can't lead.",
               "Give each host its own node_name and instance_id.");
+      case OLDER_DAEMON ->
+          critical(
+              ProblemCode.OLDER_RELEASE,
+              text,
+              "Daemons of these releases can't work together, so work may run twice.",
+              "");
       case CANNOT_LEAD ->
           critical(ProblemCode.CANNOT_LEAD, text, "Only other hosts can take over.", "");
       case CLOCK_WRONG ->

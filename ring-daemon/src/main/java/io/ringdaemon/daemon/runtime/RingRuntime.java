@@ -450,6 +450,9 @@ public final class RingRuntime {
                             member.config().selfId(),
                             it.phase().state(),
                             it.pendingReason().map(why -> ": " + why.text()).orElse(""))));
+    if (reasons.isEmpty()) { // an observer has no instance
+      member.keptOut().ifPresent(why -> reasons.add("ring " + store.ring() + ": " + why));
+    }
     if (reasons.isEmpty() && !member.loaded()) {
       reasons.add("ring " + store.ring() + ": waiting for the other instances after the start");
     }

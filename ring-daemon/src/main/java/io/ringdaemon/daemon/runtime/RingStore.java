@@ -181,6 +181,11 @@ public record RingStore(
     }
 
     @Override
+    public List<String> olderDaemons() {
+      return mesh.olderDaemons();
+    }
+
+    @Override
     public boolean hasHadPeers() {
       return mesh.hasHadPeers();
     }

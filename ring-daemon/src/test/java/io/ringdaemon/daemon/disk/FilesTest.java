@@ -49,11 +49,12 @@ class FilesTest {
       get(store.save(new SavedInstance(tokens, ReadOnly.NEVER)));
       assertThat(Files.readString(file)).isEqualTo("{\"tokens\":[1,3,4294967295]}");
       assertThat(get(store.load())).hasValue(new SavedInstance(tokens, ReadOnly.NEVER));
-      SavedInstance readOnly = new SavedInstance(tokens, new ReadOnly(true, 7));
+      SavedInstance readOnly = new SavedInstance(tokens, new ReadOnly(true, 7), 18);
       get(store.save(readOnly));
       assertThat(Files.readString(file))
           .isEqualTo(
-              "{\"tokens\":[1,3,4294967295],\"read_only\":true,\"read_only_updated_timestamp\":7}");
+              "{\"tokens\":[1,3,4294967295],\"read_only\":true,\"read_only_updated_timestamp\":7,"
+                  + "\"protocol_level\":18}");
       assertThat(get(store.load())).hasValue(readOnly);
     }
   }

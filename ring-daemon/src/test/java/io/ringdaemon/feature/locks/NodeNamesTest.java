@@ -2,7 +2,7 @@ package io.ringdaemon.feature.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.web.Build;
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.Site;

@@ -3,9 +3,9 @@ package io.ringdaemon.feature.pools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.model.Spread;
 import io.ringdaemon.text.PercentEncoding;
-import io.ringdaemon.web.Build;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.Site;

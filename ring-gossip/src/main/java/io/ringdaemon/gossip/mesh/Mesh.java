@@ -88,6 +88,11 @@ public interface Mesh {
     return List.of();
   }
 
+  /** The names of the running daemons that are refused as too old. On the loop. */
+  default List<String> olderDaemons() {
+    return List.of();
+  }
+
   /** Whether this node has ever met a peer, before its start or since. On the loop. */
   default boolean hasHadPeers() {
     return false;

@@ -206,6 +206,11 @@ final class MeshLiveness implements Liveness {
   }
 
   @Override
+  public List<String> olderDaemons() {
+    return mesh.olderDaemons();
+  }
+
+  @Override
   public boolean hasHadPeers() {
     return mesh.hasHadPeers();
   }

@@ -1,6 +1,6 @@
 package io.ringdaemon.web.page;
 
-import io.ringdaemon.web.Build;
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.web.Card;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;

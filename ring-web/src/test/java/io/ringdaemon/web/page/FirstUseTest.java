@@ -3,10 +3,10 @@ package io.ringdaemon.web.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.election.Policy;
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
-import io.ringdaemon.web.Build;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.Site;

@@ -3,11 +3,11 @@ package io.ringdaemon.web.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.change.Change;
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.token.Tokens;
-import io.ringdaemon.web.Build;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.RingStatus;

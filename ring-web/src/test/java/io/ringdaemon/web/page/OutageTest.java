@@ -3,11 +3,11 @@ package io.ringdaemon.web.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.election.Majority.VoterStatus;
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
-import io.ringdaemon.web.Build;
 import io.ringdaemon.web.Card;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.FakeService;

@@ -3,9 +3,9 @@ package io.ringdaemon.web.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.election.Majority.VoterStatus;
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
-import io.ringdaemon.web.Build;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.MemberStatus;

@@ -96,6 +96,7 @@ public final class PeerMesh implements Mesh {
   private final FormerPeers former;
   private final AddressWatch addressWatch;
   private final Map<String, JoinResult> failures = BoundedMap.fifo(LostPeers.MAX); // by address
+  private final OlderPeers older = new OlderPeers();
   private final LogLimiter logLimiter = new LogLimiter();
   private final SuspicionsOfSelf suspicionsOfSelf = new SuspicionsOfSelf();
   private final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -205,6 +206,11 @@ public final class PeerMesh implements Mesh {
   @Override
   public int reachablePeers() {
     return peers.reachable();
+  }
+
+  @Override
+  public List<String> olderDaemons() {
+    return older.names();
   }
 
   @Override
@@ -625,6 +631,7 @@ public final class PeerMesh implements Mesh {
       rejoin.onPause();
     }
     engine.check();
+    older.check(now).forEach(address -> engine.contact(address, Wire.Delivery.IGNORED));
     if (!hasChanges && ++quietSeconds % 5 != 0) {
       return;
     }
@@ -748,6 +755,7 @@ public final class PeerMesh implements Mesh {
       hasChanges = true;
       former.onContact(peer.getAddress(), peer.getName());
       peers.onHello(peer);
+      older.onAccepted(peer.getAddress());
       failures.remove(address);
       problems.answered(address);
     }
@@ -775,6 +783,15 @@ public final class PeerMesh implements Mesh {
       onFailedCall(
           address,
           excluded ? new JoinResult(JoinResult.Kind.EXCLUDED, why) : JoinResult.failed(why));
+    }
+
+    /**
+     * This node has refused a daemon because its release is too old. That doesn't exclude this node
+     * from its cluster, even if the daemon is its only seed.
+     */
+    public void onOlderDaemon(Hello peer, String why) {
+      older.onRefused(peer.getAddress(), peer.getName(), world.nanoTime());
+      onRefused(peer.getAddress(), why, /* excluded= */ false);
     }
 
     private void onFailedCall(String address, JoinResult why) {

@@ -9,6 +9,7 @@ import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.Loss;
 import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
 import io.ringdaemon.gossip.mesh.wire.Wire;
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.proto.Frame;
@@ -90,6 +91,9 @@ public final class Links {
 
     /** We refused a node or it refused us, as {@code how} says. */
     void refused(String address, String how, Refusal refusal);
+
+    /** We refused a daemon that belongs to the cluster, but is older than the last release. */
+    default void olderDaemon(Hello peer) {}
 
     /** The address leads to this process. */
     void connectedToSelf(String address);
@@ -514,6 +518,14 @@ public final class Links {
     }
     if (!link.outbound() && !events.admits(theirs)) {
       close(link); // without a refusal, which the caller would report as a fault
+      return;
+    }
+    if (Build.parse(theirs.getRelease()).isTooOld()) {
+      Refusal tooOld = Handshake.tooOld(mine);
+      metrics.dropped(Handshake.reason(tooOld));
+      link.greet(Frame.newBuilder().setRefusal(tooOld).build());
+      events.olderDaemon(theirs);
+      close(link);
       return;
     }
     link.introduced(); // before the answer, after which the peer may send anything
