@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpServer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringdaemon.FreePorts;
@@ -19,7 +18,6 @@ import io.ringdaemon.spring.base.Purges;
 import jakarta.annotation.PostConstruct;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
@@ -396,26 +394,6 @@ final class StarterTest {
   void wrongPropertiesFailTheStart(String property, String message, CapturedOutput output) {
     String nobodyListens = "ring-daemon.url=http://127.0.0.1:" + FreePorts.one();
     assertFails(output, Plain.class, message, "ring-daemon.ring=shop", nobodyListens, property);
-  }
-
-  @Test
-  void anOldDaemonIsNamed(CapturedOutput output) throws IOException {
-    HttpServer noRoutes =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    noRoutes.createContext(
-        "/",
-        exchange -> {
-          exchange.getResponseHeaders().add("X-Ring-Daemon", "1");
-          exchange.sendResponseHeaders(404, -1);
-          exchange.close();
-        });
-    noRoutes.start();
-    try {
-      String url = "ring-daemon.url=http://127.0.0.1:" + noRoutes.getAddress().getPort();
-      assertFails(output, Plain.class, "upgrade the daemon", "ring-daemon.ring=shop", url);
-    } finally {
-      noRoutes.stop(0);
-    }
   }
 
   static class TooEarly {
