@@ -43,7 +43,7 @@ final class JobTurn implements Once.Turn {
   private static final Duration END_PATIENCE = Duration.ofMinutes(1);
   private static final Duration MAX_EXIT_DELAY = Duration.ofSeconds(3);
 
-  /** A leader gives up a run that isn't renewed for this long. An older one doesn't say so. */
+  /** A leader gives up a run that isn't renewed for this long. */
   private static final Duration LOST_AFTER = Duration.ofSeconds(30);
 
   /** Lets the daemon see that the process that has run a due time asks for it again. */
@@ -144,7 +144,7 @@ final class JobTurn implements Once.Turn {
         if (!isTemporary(failure) || since(called).compareTo(timeout) >= 0) {
           throw new IOException(
               "can't ask for the turn of %s, so perhaps nobody runs it: %s"
-                  .formatted(name, explain(failure)),
+                  .formatted(name, Failures.message(failure)),
               failure);
         }
         if (first) {
@@ -159,11 +159,10 @@ final class JobTurn implements Once.Turn {
     }
   }
 
-  /** Any other refusal means that another process has the turn. Older daemons lack "drained". */
+  /** Any other refusal means that another process has the turn. */
   private static boolean mayBeUnrun(Json.Fields refusal) throws IOException {
     return (refusal.has("skipped") && refusal.flag("skipped"))
-        || (refusal.has("drained") && refusal.flag("drained"))
-        || refusal.optional("detail").equals("This host is drained.");
+        || (refusal.has("drained") && refusal.flag("drained"));
   }
 
   private void giveBack() {
@@ -191,13 +190,6 @@ final class JobTurn implements Once.Turn {
     return !(failure instanceof RefusedException refused)
         || refused.status() >= 500
         || refused.type().equals("/problems/job-waiting");
-  }
-
-  private static String explain(IOException failure) {
-    return failure instanceof RefusedException refused
-            && (refused.status() == 404 || refused.status() == 405)
-        ? "This daemon knows no jobs. Upgrade it."
-        : Failures.message(failure);
   }
 
   private void renew() {

@@ -193,7 +193,7 @@ public final class Once implements ConnectionOptions<Once> {
     return take(OptionalLong.of(dueMillis), OptionalLong.of(nextMillis), task);
   }
 
-  /** Refuses what a daemon refuses, because an older daemon ignores these times. */
+  /** Refuses what a daemon would refuse, so that the caller learns of it without a request. */
   private long millis(String what, Instant time) {
     Objects.requireNonNull(time, () -> "the %s of %s is null".formatted(what, name));
     if (time.isBefore(MIN_DUE) || time.isAfter(MAX_DUE)) {

@@ -44,7 +44,7 @@ final class PoolRoutes implements AutoCloseable {
     }
   }
 
-  /** An answer that lists the items. {@code digest} is empty if the daemon is older. */
+  /** An answer that lists the items. */
   private record FullAnswer(String digest, WorkerSession.Answer answer) {}
 
   /**
@@ -204,7 +204,7 @@ final class PoolRoutes implements AutoCloseable {
     call(method, "", Json.write(Map.of(field, items)), LIST_TIMEOUT);
   }
 
-  /** A fallback can't refuse a worker: it may be older, or not know the token yet. */
+  /** A fallback can't refuse a worker: it may not know the token yet. */
   private String call(Target target, String method, String path, String json) throws IOException {
     Duration timeout = Duration.ofMillis(target.timeout());
     if (target.isOwn()) {
@@ -249,14 +249,7 @@ final class PoolRoutes implements AutoCloseable {
       throw new RefusedException(
           response.status(), problem.optional("type"), problem.optional("detail"));
     } catch (RefusedException e) {
-      if ((e.status() != 404 && e.status() != 405)
-          || e.type().matches("/problems/unknown-(pool|item|election)")) {
-        throw e.withMessage(Passwords.masked(Failures.message(e)));
-      }
-      throw e.withMessage(
-          method.equals("POST") && path.isEmpty()
-              ? "This daemon is too old to create a pool for a program. Upgrade it, or use \"ring-daemon pool\"."
-              : "This daemon knows no %ss. Upgrade it.".formatted(kind.noun));
+      throw e.withMessage(Passwords.masked(Failures.message(e)));
     }
   }
 

@@ -35,7 +35,7 @@ record RingState(Ring ring, Optional<Leader> leader, String selfId, Duration res
   /** Lookups don't depend on it: the daemon has decided who is healthy. */
   private static final Duration UNUSED_TIMEOUT = Duration.ofMinutes(1);
 
-  /** Assumed for older daemons, which don't name theirs. */
+  /** Assumed until the daemon has named its own. */
   private static final Duration DEFAULT_GRACE = Duration.ofSeconds(5);
 
   /** Before anything is known. */
@@ -71,8 +71,7 @@ record RingState(Ring ring, Optional<Leader> leader, String selfId, Duration res
         options.equals(ring.options())
             ? ring.next(fields.text("hash"), now, all)
             : Ring.of(options, fields.text("hash"), now, all);
-    Duration grace =
-        fields.has("restartGraceMillis") ? fields.millis("restartGraceMillis") : DEFAULT_GRACE;
+    Duration grace = fields.millis("restartGraceMillis");
     return new RingState(next, leader(fields), fields.optional("selfId"), grace);
   }
 
@@ -83,11 +82,8 @@ record RingState(Ring ring, Optional<Leader> leader, String selfId, Duration res
         : Optional.empty();
   }
 
-  /** Older daemons don't name it. */
   private static HashFunction keyHash(Json.Fields fields) throws IOException {
-    if (!fields.has("keyHash")) {
-      return HashFunction.FNV1A;
-    }
+
     String name = fields.text("keyHash");
     return HashFunction.named(name)
         .orElseThrow(

@@ -18,8 +18,7 @@ import java.util.function.Predicate;
  * Standings} makes the choice.
  *
  * <p>A node may have reasons not to lead that others can't see, for example a full disk. It then
- * writes an abstention into the leader record. Otherwise the others would keep choosing it. Older
- * daemons don't know the rule for stalls, so it also abstains if they would choose it despite that.
+ * writes an abstention into the leader record. Otherwise the others would keep choosing it.
  *
  * <p>If no instance may lead, one whose health check fails claims the lead as the <i>caretaker</i>.
  * It decides on jobs, which don't depend on the application that the check tests, but it isn't
@@ -261,7 +260,7 @@ final class Eligibility {
   /** Whether the others, who can't see this node's obstacle, expect it to claim the lead. */
   private boolean isAwaited(ElectionView view) {
     Standings standings = standings(view);
-    return isSelf(standings.leaderWithoutStalls().or(() -> standings.caretaker(any -> true)));
+    return isSelf(standings.leader(any -> true).or(() -> standings.caretaker(any -> true)));
   }
 
   /**

@@ -20,8 +20,8 @@ public final class LeaderRecordCodec implements Codec<LeaderRecord> {
   private static final long HIGHEST_EPOCH = 1L << 53;
 
   /**
-   * In milliseconds. Older releases can write longer ones, and then refuse the whole record. Here
-   * they are shortened, so the next write repairs it.
+   * In milliseconds. A stored record may have longer ones. They are shortened, so the next write
+   * repairs it.
    */
   private static final long MAX_ABSTENTION = 120_000;
 

@@ -7,7 +7,7 @@ import io.ringdaemon.ring.Instance;
  * {@code versions} of its instance, so the numbers are part of a format (docs/dev/formats.md).
  */
 enum StallLevel {
-  /** Also every older daemon, because it announces nothing. */
+  /** Also an instance that announces no level. */
   STEADY,
   /** Within its budget, but no replacement for a leader that stalls. */
   UNSTEADY,

@@ -102,11 +102,6 @@ final class Standings {
     return electorate.choose(view, able.and(this::mayLead));
   }
 
-  /** The choice of daemons before 0.10.0, which don't know of stalls. */
-  Optional<Instance> leaderWithoutStalls() {
-    return electorate.choose(view, this::isAvailable);
-  }
-
   /**
    * While any daemon is over its budget for stalls, one that isn't steady doesn't replace the
    * leader, and leaves a vacant lead to a steadier one. The steadiest never gives way, so the lead

@@ -44,10 +44,6 @@ public record Build(String version, Optional<Long> protocolLevel, Optional<Insta
     return protocolLevel.map(ProtocolLevel::isTooOld).orElse(version.equals(BEFORE_LEVELS));
   }
 
-  public Build withProtocolLevel(Optional<Long> level) {
-    return new Build(version, level, committedAt);
-  }
-
   /** Such as "protocol level 7, committed 2026-12-29T09:47:17Z"; empty if neither is known. */
   public String details() {
     return Stream.concat(

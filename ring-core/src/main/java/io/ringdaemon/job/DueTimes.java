@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * either of them starts. Pure; times are Unix milliseconds.
  *
  * <p>That needs two due times that can be trusted: the request's, and that of the job's last turn.
- * Otherwise {@link Turns} measures between starts. A due time is stored in its run, so a turn that
- * an older daemon grants never inherits an earlier one.
+ * Otherwise {@link Turns} measures between starts. A due time is stored in its run, so a turn
+ * without one never inherits an earlier one.
  *
  * <p>Due times come from the callers' clocks. They are compared with the cluster's clock: the
  * leader's, less the {@code clock_ahead} that it notes in each run and request.
@@ -40,7 +40,7 @@ final class DueTimes {
         .findFirst();
   }
 
-  /** An older leader stores a due time without checking it, so it is checked here. */
+  /** Early releases have stored due times without checking them, so they are checked here. */
   private static Optional<JobRun> lastTrustedTurn(Job job) {
     return lastTurn(job)
         .filter(

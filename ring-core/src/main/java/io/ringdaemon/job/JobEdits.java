@@ -83,7 +83,7 @@ record JobEdits(Function<JobRequest, CompletionStage<JobResult>> send)
     if (edited.getRemoved()) {
       return current.getRemoved() || hasRunSince(current, stamps(edited));
     }
-    // An older leader drops the stamps when it removes a job.
+    // A removal that an early release has stored has no stamps.
     return edited.getPaused() == current.getPaused()
         || (current.getRemoved() && current.getEditsCount() == 0);
   }

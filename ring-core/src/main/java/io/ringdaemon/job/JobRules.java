@@ -376,7 +376,7 @@ public final class JobRules {
                 : failures(job, now) + (isFailure(job, told.getState(), now) ? 1 : 0));
       }
       if (told.getUnstarted() && DueTimes.lastTurn(job).equals(Optional.of(run))) {
-        // As if the turn before had been on time. Older leaders then see that the job is due, too.
+        // As if the turn before had been on time.
         next.setTurn(Math.max(0, job.getTurn() - job.getEvery())).clearRefusal();
       }
     }

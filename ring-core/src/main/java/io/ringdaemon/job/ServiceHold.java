@@ -12,9 +12,8 @@ import java.util.stream.Stream;
  * copy that the leader writes back may lack later grants, even of services that it doesn't know.
  *
  * <p>The entry of each service gets a <i>placeholder</i> in front of its runs: a run on an unknown
- * host, with the longest lease and stop time of the table. Leaders of older releases wait for it as
- * for any run. Here {@link JobTable} hides it and keeps it through all changes, also a removal. No
- * service begins while the table has one.
+ * host, with the longest lease and stop time of the table. {@link JobTable} hides it and keeps it
+ * through all changes, also a removal. No service begins while the table has one.
  *
  * <p>Each node counts from when it first saw the placeholders, so no clock can shorten the wait.
  * Times are milliseconds. Confined to the loop.
@@ -88,7 +87,7 @@ final class ServiceHold {
     return entry.getRunsCount() > 0 && entry.getRuns(0).getHolder().equals(HOLDER);
   }
 
-  /** False once an older leader has ended the placeholder. */
+  /** A stored table may have a placeholder that an early release has ended like any run. */
   static boolean isHeld(Job entry) {
     return hasPlaceholder(entry) && JobRules.isRunning(entry);
   }

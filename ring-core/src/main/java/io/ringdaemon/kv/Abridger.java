@@ -17,6 +17,6 @@ public interface Abridger<V> {
   /** Those of the {@code abridged} entries that can be completed from {@code held}. */
   V restore(V abridged, V held);
 
-  /** Whether {@code value} shows that the process can restore entries. Older ones ignore them. */
+  /** Whether {@code value} shows that the process can restore entries. Other programs can't. */
   boolean isReadBy(NodeLife process, V value);
 }

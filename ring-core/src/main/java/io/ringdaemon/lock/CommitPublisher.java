@@ -37,10 +37,11 @@ final class CommitPublisher {
       CompletableFuture.completedFuture(""); // of the waiting entries
 
   CommitPublisher(LockContext context, Supplier<List<NodeLife>> receivers) {
-    this.loop = context.world.loop();
-    this.store = context.store;
-    this.key = context.key;
-    this.courier = Objects.requireNonNull(context.courier, "strong locks need a courier");
+    this.loop = context.world().loop();
+    this.store = context.tables().kv();
+    this.key = context.key();
+    this.courier =
+        Objects.requireNonNull(context.tables().courier(), "strong locks need a courier");
     this.receivers = receivers;
     this.topic = Courier.topic("committed", key.name());
     courier.receive(topic, (from, bytes) -> store.accept(key, key.codec().decode(bytes)));

@@ -8,8 +8,8 @@ import java.util.Optional;
 
 /**
  * The codec of rings of applications. The bytes are those of {@link RingCodec}, but the id differs,
- * so older daemons and other programs ignore these values instead of misreading them: their entries
- * have no tokens, because those follow from ring and id ({@link Registrant#tokens}).
+ * so other programs ignore these values instead of misreading them: their entries have no tokens,
+ * because those follow from ring and id ({@link Registrant#tokens}).
  *
  * <p><b>Plumbing of the daemon, not for applications.</b>
  */

@@ -82,6 +82,7 @@ final class Attempts {
   /** A single attempt, which never fails. {@code id} is empty for a new one. */
   static CompletionStage<PoolResult> once(
       LeaderCommands<LeaderRequest, PoolResult> commands, PoolRequest request, String id) {
+    // 0.11.0 reads the flag.
     LeaderRequest command = new LeaderRequest(request.toBuilder().setTakesOutline(true).build());
     return commands
         .submit(command, id, List.of(), "")

@@ -21,7 +21,7 @@ final class EntrySize {
 
   private EntrySize() {}
 
-  /** Whether a list can be kept in its pool's entry, as the first release with pools keeps all. */
+  /** Whether a list can be kept in its pool's entry. */
   static boolean fitsInline(ItemList list) {
     return list.names().size() <= MAX_INLINE_ITEMS
         && !list.hasData()

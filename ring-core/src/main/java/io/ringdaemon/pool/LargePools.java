@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  *
  * <ol>
  *   <li>Its names and data, in {@link Pieces}. A move of an item doesn't touch them.
- *   <li>Its entry, which names the pieces. An older leader would drop those names.
+ *   <li>Its entry, which names the pieces.
  *   <li>A <i>placeholder</i> in the table of pools ({@link Placeholders}).
  * </ol>
  *

@@ -237,7 +237,7 @@ public final class Pool {
 
   /** The epoch of the latest grant; 0 if there has been none. */
   public long lastEpoch() {
-    // Older leaders don't write the field.
+    // Pools that early releases have stored lack the field.
     return record.getGranted() > 0
         ? record.getGranted()
         : record.getEpochsList().stream().reduce(0L, Math::max);

@@ -58,7 +58,8 @@ record PoolEdits(Function<PoolRequest, CompletionStage<PoolResult>> submit)
       return isGone(current)
           || EditStamps.latest(stamps(current)) > EditStamps.latest(stamps(edited));
     }
-    // An older leader drops the stamps, so its removal can't show that it has known the list.
+    // A removal that an early release has stored has no stamps, so it can't show whether its
+    // leader knew the list.
     return isGone(current)
         ? stamps(current).isEmpty()
         : edited.known().listed().asMap().equals(current.known().listed().asMap())

@@ -227,7 +227,7 @@ final class PoolTimers {
 
   private Map<String, Grant> recovered(Pool pool, long now) {
     Map<String, Grant> recovered = new HashMap<>();
-    // An older leader leaves failing items without a history.
+    // Early releases have stored failing items without a history.
     Stream.concat(
             pool.failing().stream(),
             pool.histories().keySet().stream().filter(item -> pool.history(item).isOnProbation()))

@@ -59,7 +59,7 @@ final class TimelineDraft {
   private final Pool before;
   private final long version;
 
-  /** Why each recalled item was recalled, unless an older leader did that. */
+  /** Why each recalled item was recalled, if that was stored. */
   private final Map<String, Cause> recalls = new HashMap<>();
 
   /** The terms that end with this version, each with its items. */
@@ -154,8 +154,7 @@ final class TimelineDraft {
       record.setEvents(encode(events(earlier), part));
     }
     PoolRecord whole = record.build();
-    int limit = room.isLarge() ? PoolCodec.MAX_BYTES : PoolCodec.MAX_BYTES_OF_FIRST_RELEASE;
-    return whole.getSerializedSize() <= limit ? whole : next;
+    return whole.getSerializedSize() <= PoolCodec.MAX_BYTES ? whole : next;
   }
 
   private ByteString recallCauses(PoolRecord next, Items items) {

@@ -22,7 +22,7 @@ import java.util.function.Function;
  */
 final class Upload {
   /**
-   * Every list that fits into an entry is smaller, so older leaders are never sent pieces for it.
+   * Every list that fits into an entry is smaller, so only those of large pools travel in pieces.
    */
   private static final int MAX_EDIT_BYTES = 64 << 10;
 

@@ -4,7 +4,7 @@ package io.ringdaemon.registration;
  * What a registered process says about moving its data to other instances. A drain waits for it.
  */
 public enum HandoverProgress {
-  /** The process hasn't said anything, as older clients don't. It may have data or not. */
+  /** The process hasn't said anything. It may have data or not. */
   UNKNOWN,
   /** It has no hand-over listener, so it moves nothing. */
   NONE,

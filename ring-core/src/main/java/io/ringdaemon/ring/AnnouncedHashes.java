@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 
 /**
  * The hash functions for keys that the daemons of a ring or partition ring announce in the entries
- * of their instances. Other programs announce nothing and don't count; older daemons count as
- * {@link HashFunction#FNV1A}.
+ * of their instances. Other programs announce nothing and don't count; a daemon that announces
+ * nothing has {@link HashFunction#FNV1A}.
  *
  * <p><b>Plumbing of the daemon, not for applications.</b>
  */
@@ -79,7 +79,7 @@ public final class AnnouncedHashes {
       return Optional.empty();
     }
     return Optional.of(
-        "Nodes name different owners for the same key, because their key_hash differs: %s. This node uses %s. Use the same key_hash on all nodes, and upgrade those that don't know it."
+        "Nodes name different owners for the same key, because their key_hash differs: %s. This node uses %s. Use the same key_hash on all nodes."
             .formatted(
                 healthy.entrySet().stream()
                     .map(AnnouncedHashes::describe)

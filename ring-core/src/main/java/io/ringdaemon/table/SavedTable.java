@@ -6,7 +6,6 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.table.TableDisk.Copy;
-import io.ringdaemon.table.internal.Recovery;
 import io.ringdaemon.table.internal.TableHead;
 import java.time.Instant;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +28,6 @@ public final class SavedTable<V extends EntryMap<?, V>> {
   private final KvStore store;
   private final Key<V> key;
   private final TableDisk<V> disk;
-  private final Recovery<V> recovery;
 
   private final KvStore.Watch watch;
   private @Nullable Copy<V> onHold;
@@ -42,22 +40,16 @@ public final class SavedTable<V extends EntryMap<?, V>> {
   private Copy<V> confirmed;
 
   public SavedTable(KvStore store, Key<V> key, TableDisk<V> disk, boolean hasVoters) {
-    this(store, key, disk, Tables.recovery(disk, key), hasVoters);
-  }
-
-  SavedTable(
-      KvStore store, Key<V> key, TableDisk<V> disk, Recovery<V> recovery, boolean hasVoters) {
     this.store = store;
     this.key = key;
     this.disk = disk;
-    this.recovery = recovery;
-    recovery.setHead(TableHead.NONE); // the ring may have been in etcd or Consul before
+    disk.setHead(TableHead.NONE); // the ring may have been in etcd or Consul before
     this.confirmed = disk.atStart().orElse(new Copy<>(key.codec().empty(), !hasVoters));
     this.ahead = key.codec().empty();
     this.last = new Copy<>(ahead, confirmed.complete());
-    if (hasData(confirmed.table()) && recovery.isOveraged()) {
+    if (hasData(confirmed.table()) && disk.isOveraged()) {
       onHold = confirmed;
-      recovery.beginHold(this::checkAge);
+      disk.beginHold(this::checkAge);
     } else {
       restore(confirmed);
     }
@@ -82,9 +74,9 @@ public final class SavedTable<V extends EntryMap<?, V>> {
   /** Restores a copy on hold that no longer counts as overaged. */
   void checkAge() {
     Copy<V> copy = onHold;
-    if (copy != null && !recovery.isOveraged()) {
+    if (copy != null && !disk.isOveraged()) {
       onHold = null;
-      recovery.endHold(true);
+      disk.endHold(true);
       restore(copy);
       save();
     }
@@ -96,12 +88,12 @@ public final class SavedTable<V extends EntryMap<?, V>> {
     if (copy != null) {
       onHold = null;
       confirmed = new Copy<>(key.codec().empty(), false);
-      recovery.endHold(false);
+      disk.endHold(false);
       long lastChange =
           copy.table().entries().stream().mapToLong(it -> it.timestamp()).max().orElse(0);
       // Epochs begin as Unix seconds, and may be a little ahead of the clock.
-      if (recovery.founded() > DateLimit.seconds(Instant.ofEpochSecond(lastChange))) {
-        recovery.keepReplaced(copy.table());
+      if (disk.founded() > DateLimit.seconds(Instant.ofEpochSecond(lastChange))) {
+        disk.keepReplaced(copy.table());
       }
     }
   }
@@ -116,11 +108,11 @@ public final class SavedTable<V extends EntryMap<?, V>> {
    * @param missed whether a table has confirmed data that this leader didn't know
    */
   void onFounded(long epoch, Predicate<V> missed) {
-    if (epoch > recovery.founded()) {
+    if (epoch > disk.founded()) {
       if (onHold == null && confirmed.complete() && missed.test(confirmed.table())) {
-        recovery.keepReplaced(confirmed.table());
+        disk.keepReplaced(confirmed.table());
       }
-      recovery.setFounded(epoch);
+      disk.setFounded(epoch);
     }
   }
 

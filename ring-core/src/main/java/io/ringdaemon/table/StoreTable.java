@@ -6,7 +6,6 @@ import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
-import io.ringdaemon.table.internal.SealedValues;
 import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -108,7 +107,7 @@ record StoreTable<V extends EntryMap<?, V>>(
 
   @Override
   public boolean isSealed() {
-    return values instanceof SealedValues own && own.isSealed(key);
+    return values.isSealed(key);
   }
 
   @Override

@@ -6,7 +6,6 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.table.TableKeys.Position;
 import io.ringdaemon.table.TableKeys.Snapshot;
 import io.ringdaemon.table.internal.FencedStore;
-import io.ringdaemon.table.internal.Lineage;
 import io.ringdaemon.table.internal.TableHead;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,22 +25,20 @@ final class TableCopy<V extends EntryMap<?, V>> {
   private final Key<V> key;
   private final TableKeys<V> keys;
   private final TableDisk<V> disk;
-  private final Lineage<V> lineage;
   private final SharedRead<Optional<Position>> reads = new SharedRead<>(this::read);
   private Snapshot<V> snapshot;
 
-  TableCopy(FencedStore store, TableKeys<V> keys, TableDisk<V> disk, Lineage<V> lineage) {
+  TableCopy(FencedStore store, TableKeys<V> keys, TableDisk<V> disk) {
     this.store = store;
     this.key = keys.key();
     this.keys = keys;
     this.disk = disk;
-    this.lineage = lineage;
     V empty = key.codec().empty();
     V saved = disk.atStart().map(TableDisk.Copy::table).orElse(empty);
-    this.snapshot = new Snapshot<>(lineage.head(), lineage.head().isEmpty() ? empty : saved);
+    this.snapshot = new Snapshot<>(disk.head(), disk.head().isEmpty() ? empty : saved);
     // A file without a head is from the time when this ring was in gossip.
-    if (lineage.head().isEmpty() && saved.entries().size() > saved.tombstones()) {
-      lineage.keepReplaced(saved);
+    if (disk.head().isEmpty() && saved.entries().size() > saved.tombstones()) {
+      disk.keepReplaced(saved);
       var unused = disk.flush(new TableDisk.Copy<>(empty, true));
     }
     store.publish(key, snapshot.table());
@@ -107,14 +104,14 @@ final class TableCopy<V extends EntryMap<?, V>> {
   /** Takes a state that the store or a peer has. */
   void replace(Snapshot<V> next) {
     if (!next.head().includes(head())) {
-      lineage.keepReplaced(snapshot.table());
+      disk.keepReplaced(snapshot.table());
       if (next.head().isSameTable(head())) { // only a restore gives one table two histories
         store.backend().reportLoss(key.name().substring(key.name().lastIndexOf('/') + 1));
       }
     }
     snapshot = next;
     if (!next.head().isEmpty()) {
-      lineage.setHead(next.head());
+      disk.setHead(next.head());
       // A pool spans several tables. With save, a large one could reach the disk many seconds after
       // the others.
       var unused = disk.flush(new TableDisk.Copy<>(next.table(), true));

@@ -1,11 +1,17 @@
 package io.ringdaemon.table;
 
+import io.ringdaemon.table.internal.EditNotes;
+import io.ringdaemon.table.internal.Holds;
+import io.ringdaemon.table.internal.Lineage;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Where a node keeps its copy of a gossiped table. Confined to the loop. */
-public interface TableDisk<V> {
+/**
+ * Where a node keeps its copy of a table, and data that can't simply be restored or merged.
+ * Whatever it is asked to keep for the operator is written before the next copy, and is a warning
+ * until the operator removes it. Confined to the loop.
+ */
+public interface TableDisk<V> extends Holds, Lineage<V>, EditNotes {
   /**
    * A saved table.
    *
@@ -21,22 +27,4 @@ public interface TableDisk<V> {
 
   /** Replaces the copy now. Completes when it would survive a power loss. */
   CompletionStage<Void> flush(Copy<V> copy);
-
-  /** For a table that nobody saves, or that its owner saves. */
-  static <V> TableDisk<V> none(V empty) {
-    return new TableDisk<>() {
-      @Override
-      public Optional<Copy<V>> atStart() {
-        return Optional.of(new Copy<>(empty, true));
-      }
-
-      @Override
-      public void save(Copy<V> copy) {}
-
-      @Override
-      public CompletionStage<Void> flush(Copy<V> copy) {
-        return CompletableFuture.completedFuture(null);
-      }
-    };
-  }
 }

@@ -28,7 +28,7 @@ public final class LeaseTimes {
   /** A daemon renews a local lease for this long after the leader's last confirmation. */
   public static final Duration HOLD = Duration.ofSeconds(10);
 
-  /** How long a leader waits for a service without a lease. Older daemons count every one so. */
+  /** How long a leader waits for a service without a lease. */
   public static final Duration WITHOUT_LEASE = HOLD.plus(LOCAL);
 
   /** After this time without a renewal, the host of a run may have failed. */

@@ -38,13 +38,13 @@ final class LeaseBounds {
   private final Map<String, Long> earlierStarts = new HashMap<>();
 
   /** A voter has granted this request. */
-  void onGranted(VoteRequest request, VoteAnswer answer) {
-    long slack = request.getCutsLeases() ? VoteTiming.LEADER_SLACK : VoteTiming.validityOf(answer);
+  void onGranted(VoteRequest request) {
+    long slack = VoteTiming.LEADER_SLACK;
     Instant wall = Instant.ofEpochMilli(request.getSentWall()).plusNanos(slack);
     starts.merge(request.getVoter(), new Start(request.getSent() + slack, wall), Start::orLater);
   }
 
-  /** A voter's grant has arrived before this node was elected. An older voter reports no age. */
+  /** A voter's grant has arrived before this node was elected. */
   void onElecting(VoteRequest request, VoteAnswer answer, long now) {
     long age = Duration.ofMillis(Math.max(0, answer.getLeaseAgeMillis())).toNanos();
     earlierStarts.merge(request.getVoter(), now - age, Math::min);

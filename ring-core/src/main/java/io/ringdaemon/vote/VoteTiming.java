@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param grant a voter refuses other candidates this long after the request arrived
  */
 record VoteTiming(long renewal, long validity, long grant) {
-  /** The times without patience. Older daemons know no others. */
+  /** The times without patience. */
   static final VoteTiming STANDARD = ofMillis(500, 1_500, 2_000);
 
   /** With more, an election would outlast a service's default lease. */

@@ -96,7 +96,8 @@ final class Voter {
 
   /**
    * Returns whether the epoch is granted or renewed. Unless the candidate {@code cutsLeases}, it
-   * confirms whole leases for as long as the vote counts.
+   * confirms whole leases for as long as the vote counts. 0.11.0 may do that just after it has
+   * become a candidate.
    */
   boolean ask(long epoch, NodeLife candidate, boolean cutsLeases, long now) {
     if (epoch > state.epoch() && isFree(now)) {

@@ -1,5 +1,6 @@
 package io.ringdaemon.bench;
 
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingDesc;
@@ -38,7 +39,7 @@ public final class BenchRings {
         .withTokens(Tokens.ofInts(chance.ints(tokens).map(token -> (token & ~0xFFF) | i)))
         .withRegistered(1_600_000_000)
         .withOrigin(new InstanceDesc.Origin(new NodeLife("node-" + i, 1_690_000_000_000L), ""))
-        .withVersions(Map.of(InstanceDesc.RING_DAEMON, 1L))
+        .withVersions(Map.of(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number()))
         .withTimestamp(NOW.getEpochSecond(), 1);
   }
 

@@ -84,7 +84,7 @@ class OnceTest {
     assertThatThrownBy(() -> once().run(() -> {}))
         .hasMessageContainingAll("perhaps nobody runs it", "No leader");
     failures.add(new RefusedException(404, "", "no such path"));
-    assertThatThrownBy(() -> once().run(() -> {})).hasMessageContaining("Upgrade it");
+    assertThatThrownBy(() -> once().run(() -> {})).hasMessageContaining("no such path");
   }
 
   @Test
@@ -171,7 +171,6 @@ class OnceTest {
           """
           {"detail":"Paused.","skipped":true}                      | 1
           {"detail":"Drained.","skipped":false,"drained":true}     | 1
-          {"detail":"This host is drained.","skipped":false}       | 1
           {"detail":"Had its turn.","warning":"Check the clocks."} | 1
           {"detail":"Had its turn.","drained":false}               | 0
           """)

@@ -215,8 +215,7 @@ class RegistrationHttpTest {
     "400, /problems/bad-request, the cause",
     "401, /problems/unauthorized, RING_DAEMON_TOKEN_FILE",
     "403, /problems/forbidden, the cause",
-    "404, /problems/not-found, upgrade the daemon",
-    "405, about:blank, upgrade the daemon",
+    "404, /problems/not-found, the cause",
     "409, /problems/not-an-application-ring, the cause",
     "503, /problems/too-many-registrations, the cause"
   })

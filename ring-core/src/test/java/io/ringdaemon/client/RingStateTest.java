@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.ring.Instance;
-import io.ringdaemon.token.HashFunction;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
@@ -32,14 +31,14 @@ final class RingStateTest {
   }
 
   @Test
-  void anOlderDaemonNamesNeitherGraceNorSpread() throws IOException {
-    assertThat(whole("").restartGrace()).hasSeconds(5);
-    assertThat(whole("").ring().options().isOfApplications()).isFalse();
-  }
+  void aRingOfDaemonsHasNoSpread() throws IOException {
 
-  @Test
-  void anOlderDaemonNamesNoHashOfKeys() throws IOException {
-    assertThat(whole("").ring().options().keyHash()).isEqualTo(HashFunction.FNV1A);
+    assertThat(
+            whole("\"keyHash\":\"fnv1a\",\"restartGraceMillis\":0,")
+                .ring()
+                .options()
+                .isOfApplications())
+        .isFalse();
   }
 
   @Test

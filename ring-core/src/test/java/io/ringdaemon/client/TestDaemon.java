@@ -224,6 +224,7 @@ final class TestDaemon implements Closeable {
   static String ring(String hash, String self, String leader) {
     return """
         {"replicationFactor": 1, "zoneAware": false, "hash": "%s", "selfId": "%s",\
+         "keyHash": "fnv1a", "restartGraceMillis": 5000,\
          "leaderId": "%s", "epoch": 7, "instances": []}"""
         .formatted(hash, self, leader);
   }
@@ -237,6 +238,7 @@ final class TestDaemon implements Closeable {
   static String ring(int replicas, boolean zoneAware, long epoch, Stream<String> instances) {
     return """
         {"replicationFactor": %d, "zoneAware": %b, "hash": "h", "selfId": "a",\
+         "keyHash": "fnv1a", "restartGraceMillis": 5000,\
          "leaderId": "a", "epoch": %d, "instances": [%s]}"""
         .formatted(
             replicas,

@@ -3,6 +3,7 @@ package io.ringdaemon.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.election.LeaderRecord.Claim;
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.kv.FailingStore;
 import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.Key;
@@ -106,7 +107,7 @@ class ElectionTest {
         InstanceDesc.of("me", "me:80", "")
             .withState(InstanceState.ACTIVE)
             .withTokens(Tokens.of(1))
-            .withVersions(Map.of(InstanceDesc.RING_DAEMON, 1L))
+            .withVersions(Map.of(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number()))
             .withTimestamp(time.now().getEpochSecond(), 1);
     node.execute(() -> store.cas(RING, ring -> ring.with(own)));
   }

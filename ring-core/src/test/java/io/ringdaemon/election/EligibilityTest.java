@@ -100,13 +100,10 @@ class EligibilityTest {
         .isEqualTo(Map.of("a", Standing.ON_PROBATION.reason()));
   }
 
-  /** They would wait for it, because they don't read its level. */
+  /** The others read its level, and pass it over by the same rule. */
   @Test
-  void aHostThatGivesWayAbstainsForOlderDaemons() {
-    assertThat(eligibility.toWrite(view("a:30^^ b:20", LeaderRecord.EMPTY), true)).isEmpty();
-
-    assertThat(eligibility.toWrite(view("a:10^^ b:20", LeaderRecord.EMPTY), true))
-        .contains(Abstention.from(TestRing.START, Eligibility.ABSTENTION, 0).asLastResort());
+  void aHostThatGivesWayNeedsNoAbstention() {
+    assertThat(eligibility.toWrite(view("a:10^^ b:20", LeaderRecord.EMPTY), true)).isEmpty();
   }
 
   @Test

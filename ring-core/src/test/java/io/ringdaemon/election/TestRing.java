@@ -1,5 +1,6 @@
 package io.ringdaemon.election;
 
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceDesc.Origin;
 import io.ringdaemon.model.InstanceState;
@@ -49,7 +50,7 @@ final class TestRing {
             .withVersions(
                 Map.of(
                     InstanceDesc.RING_DAEMON,
-                    1L,
+                    ProtocolLevel.latest().number(),
                     StallLevel.COMPONENT,
                     word.chars().filter(it -> it == '^').count()))
             .withOrigin(new Origin(new NodeLife(id, 1), ""))

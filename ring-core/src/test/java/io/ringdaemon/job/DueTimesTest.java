@@ -277,7 +277,7 @@ class DueTimesTest {
     assertThat(hourly.skips()).isEmpty();
   }
 
-  /** An older leader keeps the fields that it doesn't know, of the job and of the request's run. */
+  /** Stores a run as a release did that knew no due times: with the fields that it didn't know. */
   private void grantByOlderLeader(long time, JobRequest.Builder request) {
     JobRun.Builder run =
         request.getRunBuilder().setEpoch(time).setBegan(time).setState(State.BEGUN);
@@ -285,7 +285,7 @@ class DueTimesTest {
   }
 
   @Test
-  void aTurnThatAnOlderDaemonAskedForIsNotRepeatedForItsDueTime() {
+  void aTurnWithoutADueTimeIsNotRepeatedForItsDueTime() {
     hourly.once(START, hourly.call("a", START));
     grantByOlderLeader(START + HOUR, hourly.call("b"));
 

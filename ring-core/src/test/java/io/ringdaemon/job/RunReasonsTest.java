@@ -36,7 +36,7 @@ class RunReasonsTest {
   }
 
   @Test
-  void aUrlMayBeCutAnywhereByAnOlderLibraryOrByTheDaemon() {
+  void aUrlMayBeCutAnywhereByALibraryOrByTheDaemon() {
     for (int before = 80; before < 120; before++) {
       String text = "e".repeat(before) + " postgres://app:XXXXXXXX@db/shop has failed again";
 

@@ -4,6 +4,7 @@ import static io.ringdaemon.model.InstanceState.ACTIVE;
 import static io.ringdaemon.model.InstanceState.JOINING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceDesc.Origin;
 import io.ringdaemon.node.Liveness;
@@ -36,7 +37,7 @@ class RenamedHostTest {
                 InstanceDesc.of(id, address, "")
                     .withState(ACTIVE)
                     .withTokens(tokens)
-                    .withVersions(Map.of(InstanceDesc.RING_DAEMON, 1L))
+                    .withVersions(Map.of(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number()))
                     .withOrigin(new Origin(new NodeLife(id, 1), ""))
                     .withTimestamp(all.timestampFor(id, time.now()), 1)));
   }

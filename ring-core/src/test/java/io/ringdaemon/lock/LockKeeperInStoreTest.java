@@ -16,6 +16,8 @@ import io.ringdaemon.lock.Operation.Verb;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Health.Reason;
+import io.ringdaemon.table.TableStore;
+import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +59,14 @@ class LockKeeperInStoreTest {
           () ->
               started.complete(
                   new LockKeeper(
-                      LockContext.of(loop.world(), this, KEY, self, null, 1 << 20),
+                      new LockContext(
+                          loop.world(),
+                          new TableStore.Values(this, ValueStore.IN_MEMORY),
+                          KEY,
+                          self,
+                          1 << 20,
+                          SavedLocks.NONE,
+                          Optional.empty()),
                       () -> LockNodes.ring(health, time.now()),
                       Optional::empty)));
       keeper = started.join();

@@ -19,6 +19,7 @@ import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.table.TableStore;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.token.Tokens;
 import java.time.Duration;
@@ -159,14 +160,14 @@ final class LockNodes {
           () ->
               keeper =
                   new LockKeeper(
-                      LockContext.of(
-                              loop.world(),
-                              new Uncontacted(store, contact),
-                              KEY,
-                              new NodeLife(name, 1),
-                              this,
-                              3 << 20)
-                          .withSaved(saved),
+                      new LockContext(
+                          loop.world(),
+                          new TableStore.Gossiped(new Uncontacted(store, contact), this),
+                          KEY,
+                          new NodeLife(name, 1),
+                          3 << 20,
+                          saved,
+                          Optional.empty()),
                       LockNodes.this::ring,
                       this::leadership));
     }

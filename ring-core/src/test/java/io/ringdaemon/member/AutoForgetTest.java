@@ -2,6 +2,7 @@ package io.ringdaemon.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceDesc.Origin;
 import io.ringdaemon.model.InstanceState;
@@ -43,7 +44,10 @@ class AutoForgetTest {
         InstanceDesc.of(id, id + ":80", "")
             .withState(InstanceState.ACTIVE)
             .withOrigin(origin)
-            .withVersions(origin.known() ? Map.of(InstanceDesc.RING_DAEMON, 1L) : Map.of());
+            .withVersions(
+                origin.known()
+                    ? Map.of(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number())
+                    : Map.of());
     Optional<Health.Reason> reason =
         healthy ? Optional.empty() : Optional.of(Health.Reason.HEARTBEAT);
     Health health = new Health(healthy, reason, since, "");

@@ -19,7 +19,11 @@ import io.ringdaemon.proto.JobResult.Decision;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.table.LeaderTable;
+import io.ringdaemon.table.NoDisk;
+import io.ringdaemon.table.TableStore;
+import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.LeaseTimes;
+import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,7 +48,9 @@ class JobMemberTest {
       node.loop.enter(
           () -> {
             var self = new NodeLife(node.name, 1);
-            jobs.put(node, new JobMember(node.loop.world(), node.store, self, node.member, node));
+            jobs.put(
+                node,
+                member(node.loop.world(), new TableStore.Gossiped(node.store, node), self, node));
             node.store.watch(
                 key,
                 table ->
@@ -53,11 +59,22 @@ class JobMemberTest {
     }
   }
 
+  private static JobMember member(World world, TableStore tables, NodeLife self, Node node) {
+    return new JobMember(world, tables, self, node.member, new NoDisk<>(JobTable.EMPTY));
+  }
+
   private FailingStore inStore(SharedStore shared, Node node) {
     var store = new FailingStore(shared.from(node.loop));
     var self = new NodeLife(node.name, 1);
     node.loop.enter(
-        () -> jobs.put(node, new JobMember(node.loop.world(), store, self, node.member, null)));
+        () ->
+            jobs.put(
+                node,
+                member(
+                    node.loop.world(),
+                    new TableStore.Values(store, ValueStore.IN_MEMORY),
+                    self,
+                    node)));
     return store;
   }
 
@@ -125,7 +142,8 @@ class JobMemberTest {
       var self = new NodeLife(node.name, 1);
       var world = node.loop.world();
       node.loop.enter(
-          () -> jobs.put(node, new JobMember(world, node.store, self, node.member, node)));
+          () ->
+              jobs.put(node, member(world, new TableStore.Gossiped(node.store, node), self, node)));
     }
     for (Node node : four.nodes.values()) {
       request.setName(node.name).setEvery(3_600_000).setNow(true);
@@ -510,7 +528,7 @@ class JobMemberTest {
     assertThat(stored.job("k").getRuns(0).getState()).isEqualTo(State.RUNNING);
   }
 
-  /** An older daemon drops the due time from its clients' requests. */
+  /** A caller may send no due time. */
   @Test
   void inAStoreATurnWithoutADueTimeIsMeasuredFromItsStart() {
     var shared = new SharedStore(all.time);

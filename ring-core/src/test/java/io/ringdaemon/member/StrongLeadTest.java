@@ -413,7 +413,7 @@ class StrongLeadTest {
     }
     var key = new Key<>("collectors/strong/leader", LeaderRecordCodec.INSTANCE);
     assertThat(store.from(denied.loop).get(key).abstentions().values())
-        .as("older releases refuse a record with a longer abstention")
+        .as("peers shorten a longer abstention")
         .allMatch(it -> it.until() - it.since() <= 120_000);
     assertThat(led).isGreaterThan(560);
     refused.clear();

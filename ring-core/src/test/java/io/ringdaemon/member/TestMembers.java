@@ -12,6 +12,7 @@ import io.ringdaemon.lock.LockContext;
 import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.LockView;
+import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.node.Courier;
@@ -20,6 +21,7 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingCodec;
 import io.ringdaemon.ring.AnnouncedHashes;
 import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.table.TableStore;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.token.HashFunction;
 import java.time.Duration;
@@ -149,13 +151,14 @@ final class TestMembers {
                   event -> {}));
       locks =
           new LockMember(
-              LockContext.of(
+              new LockContext(
                   loop.world(),
-                  store,
+                  new TableStore.Gossiped(store, this),
                   new Key<>("locks", LockTableCodec.INSTANCE),
                   self,
-                  this,
-                  1 << 20),
+                  1 << 20,
+                  SavedLocks.NONE,
+                  Optional.empty()),
               member,
               Metrics.noop(),
               seen::add);

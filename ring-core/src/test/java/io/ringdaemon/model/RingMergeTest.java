@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.Sample;
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.MergeLaws;
 import io.ringdaemon.kv.Mergeable.Purged;
@@ -123,7 +124,7 @@ class RingMergeTest {
   void whatHasTheLatestDateThatIsAcceptedCanBeRemoved() {
     InstanceDesc latest =
         entry("a", InstanceState.ACTIVE, DateLimit.seconds(NOW), 1)
-            .withVersions(Map.of(InstanceDesc.RING_DAEMON, 1L));
+            .withVersions(Map.of(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number()));
     RingDesc ring = ring(latest);
     RingDesc change = ring.changeTo(ring.without("a"), NOW).orElseThrow();
     assertThat(ring.merge(change, NOW).refused()).isEmpty();

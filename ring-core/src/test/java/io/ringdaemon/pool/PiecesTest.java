@@ -10,8 +10,10 @@ import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
+import io.ringdaemon.table.NoDisk;
 import io.ringdaemon.table.SharedTable;
-import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.TableStore;
+import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,12 +55,17 @@ class PiecesTest {
     Key<PoolTable> key = new Key<>(name, PoolCodec.INSTANCE);
     var context =
         new SharedTable.Context(
-            loop.world(), store, NodeLife.UNKNOWN, () -> null, Optional::empty, Optional.empty());
+            loop.world(),
+            new TableStore.Values(store, ValueStore.IN_MEMORY),
+            NodeLife.UNKNOWN,
+            () -> null,
+            Optional::empty,
+            Optional.empty());
     return new StoredTable(
         store,
         key,
-        SharedTable.open(context, null, name, key, TableDisk.none(PoolTable.EMPTY), () -> {}),
-        TableDisk.none(PoolTable.EMPTY));
+        SharedTable.open(context, name, key, new NoDisk<>(PoolTable.EMPTY), () -> {}),
+        new NoDisk<>(PoolTable.EMPTY));
   }
 
   private static List<PoolEdit> mebibytes(String name, int count) {

@@ -90,7 +90,7 @@ class PoolDraftTest {
 
     PoolTable table = PoolTable.of(List.of(pool));
     byte[] bytes = PoolCodec.INSTANCE.encode(table);
-    assertThat(bytes.length).as("what the first release with pools reads").isLessThan(256 << 10);
+    assertThat(bytes.length).isLessThan(256 << 10);
     assertThat(pool.bytes()).isLessThanOrEqualTo(PoolLimits.MAX_POOL_BYTES);
     assertThat(PoolCodec.INSTANCE.decode(bytes)).isEqualTo(table);
     assertThat(list(pool.items().subList(0, 64)).getDecision())

@@ -178,7 +178,7 @@ class TimelineTest {
   }
 
   @Test
-  void whatAnOlderLeaderHasDoneIsMissingOrUnknown() {
+  void inAPoolThatWasStoredWithoutATimelineCausesAreUnknown() {
     list(List.of("door", "yard"));
     hire("a");
     release("door");
@@ -325,15 +325,14 @@ class TimelineTest {
   }
 
   @Test
-  void theTimelineGivesWayInAnEntryThatAnOlderDaemonCanJustRead() {
+  void theTimelineGivesWayInAnEntryThatIsAlmostFull() {
     list(List.of("door"));
     TimelineDraft draft =
         new TimelineDraft(
             policy.eventKinds(), new Room(PoolTable.of(List.of(pool)), "p", false), version);
     PoolRecord bare = pool.record().toBuilder().clearEvents().build();
     assertThat(draft.addTo(bare, pool.known()).getEvents()).isNotEmpty();
-    String filling =
-        "x".repeat(PoolCodec.MAX_BYTES_OF_FIRST_RELEASE - bare.getSerializedSize() - 10);
+    String filling = "x".repeat(PoolCodec.MAX_BYTES - bare.getSerializedSize() - 10);
     PoolRecord full = bare.toBuilder().addData(filling).build();
     assertThat(draft.addTo(full, pool.known())).isEqualTo(full);
   }

@@ -1,7 +1,6 @@
 package io.ringdaemon.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.internal.MeshState;
@@ -15,8 +14,6 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.table.internal.FencedStore;
-import io.ringdaemon.table.internal.Lineage;
-import io.ringdaemon.table.internal.TableHead;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.token.Tokens;
@@ -52,10 +49,13 @@ class FencedTableTest extends SharedTableContract {
     IntStream.range(0, 3).forEach(i -> nodes.add(new Node(i, 1, new Disk())));
   }
 
-  private static final class Disk implements TableDisk<RingDesc>, Lineage<RingDesc> {
+  private static final class Disk extends NoDisk<RingDesc> {
     private final List<RingDesc> replaced = new ArrayList<>();
     private Optional<Copy<RingDesc>> copy = Optional.empty();
-    private TableHead head = TableHead.NONE;
+
+    Disk() {
+      super(RingDesc.EMPTY);
+    }
 
     @Override
     public Optional<Copy<RingDesc>> atStart() {
@@ -70,31 +70,6 @@ class FencedTableTest extends SharedTableContract {
     public CompletionStage<Void> flush(Copy<RingDesc> next) {
       copy = Optional.of(next);
       return new CompletableFuture<>(); // no change may wait for a node's disk
-    }
-
-    @Override
-    public boolean hasDamagedCopy() {
-      throw new AssertionError("only for gossip");
-    }
-
-    @Override
-    public long founded() {
-      throw new AssertionError("only for gossip");
-    }
-
-    @Override
-    public void setFounded(long epoch) {
-      throw new AssertionError("only for gossip");
-    }
-
-    @Override
-    public TableHead head() {
-      return head;
-    }
-
-    @Override
-    public void setHead(TableHead next) {
-      head = next;
     }
 
     @Override
@@ -125,8 +100,13 @@ class FencedTableTest extends SharedTableContract {
     private void start() {
       var context =
           new SharedTable.Context(
-              loop.world(), copies, self, () -> ring(), this::leadership, Optional.empty());
-      table = SharedTable.open(context, this, "test", KEY, disk, this);
+              loop.world(),
+              new TableStore.Fenced(copies, this),
+              self,
+              () -> ring(),
+              this::leadership,
+              Optional.empty());
+      table = SharedTable.open(context, "test", KEY, disk, this);
       PeriodicTask.start(loop.world(), Duration.ofMillis(100), 0, table::tick);
     }
 
@@ -619,23 +599,6 @@ class FencedTableTest extends SharedTableContract {
     store.put("table/head", Optional.empty());
     runFor(RESTORE);
     assertAllHave(2);
-  }
-
-  @Test
-  void aDiskThatKeepsNoHeadIsRefused() {
-    Node node = nodes.get(0);
-    var context =
-        new SharedTable.Context(
-            node.loop.world(),
-            node.copies,
-            node.self,
-            this::ring,
-            Optional::empty,
-            Optional.empty());
-    assertThatThrownBy(
-            () ->
-                SharedTable.open(context, node, "test", KEY, TableDisk.none(RingDesc.EMPTY), node))
-        .hasMessageContaining("keeps no head");
   }
 
   @Test

@@ -18,7 +18,7 @@ final class VoteTimingTest {
   @Test
   void aVoteCountsForThreeQuartersOfTheGrantThatItsVoterNames() {
     assertThat(validity(8_000)).isEqualTo(VoteTiming.of(4).validity()).isEqualTo(6_000_000_000L);
-    assertThat(validity(0)).as("an older voter").isEqualTo(1_500_000_000);
+    assertThat(validity(0)).as("a voter that names no grant").isEqualTo(1_500_000_000);
     assertThat(validity(-1)).as("never more than a new disk waits").isEqualTo(7_500_000_000L);
   }
 

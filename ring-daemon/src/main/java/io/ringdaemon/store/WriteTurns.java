@@ -14,8 +14,7 @@ import java.util.regex.Pattern;
  * a series of conflicts it asks for a turn in a second key, which all writers follow. The others
  * then send no write for a few of its round trips. The latest request counts.
  *
- * <p>Safety doesn't depend on this, and older daemons ignore it. It needs neither a leader nor
- * gossip. Confined to the loop.
+ * <p>Safety doesn't depend on this. It needs neither a leader nor gossip. Confined to the loop.
  */
 final class WriteTurns {
   private static final int CONFLICTS_BEFORE_ASKING = 4;

@@ -16,10 +16,12 @@ import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.Operation;
+import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.table.TableStore;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -148,19 +150,23 @@ class StoredLocksTest {
               Instant.EPOCH,
               List.of());
       loop.enter(
-          () ->
-              keeper =
-                  new LockKeeper(
-                      LockContext.of(
-                          loop.world(),
-                          new RemoteKvStore(
-                              loop.world(), line, RemoteKvStore.Settings.DEFAULTS, Metrics.noop()),
-                          KEY,
-                          new NodeLife(name, 1),
-                          null,
-                          1 << 20),
-                      () -> nobody,
-                      Optional::empty));
+          () -> {
+            var store =
+                new RemoteKvStore(
+                    loop.world(), line, RemoteKvStore.Settings.DEFAULTS, Metrics.noop());
+            keeper =
+                new LockKeeper(
+                    new LockContext(
+                        loop.world(),
+                        new TableStore.Values(store, store),
+                        KEY,
+                        new NodeLife(name, 1),
+                        1 << 20,
+                        SavedLocks.NONE,
+                        Optional.empty()),
+                    () -> nobody,
+                    Optional::empty);
+          });
     }
 
     private CompletableFuture<Result<LockResult>> change(Operation.Verb verb) {

@@ -14,8 +14,6 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -103,16 +101,15 @@ class PowerLossTest {
     }
   }
 
-  private static WholeCluster cluster(long seed, boolean hasLogs) {
-    return new WholeCluster(seed, Layout.ONE_VOTER, "table_log=" + hasLogs);
+  private static WholeCluster cluster(long seed) {
+    return new WholeCluster(seed, Layout.ONE_VOTER);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
+  @Test
   @Tag("slow")
-  void whatAVoterHasConfirmedSurvivesAndNoFileIsDamaged(boolean hasLogs) {
+  void whatAVoterHasConfirmedSurvivesAndNoFileIsDamaged() {
     int steps;
-    try (WholeCluster cluster = cluster(0, hasLogs)) {
+    try (WholeCluster cluster = cluster(0)) {
       SimDisk disk = new Run(cluster, Integer.MAX_VALUE).host.disk;
       steps = disk.steps();
       assertThat(disk.writtenNames())
@@ -131,7 +128,7 @@ class PowerLossTest {
               "job-errors");
     }
     for (int step : Sample.of(IntStream.rangeClosed(0, steps).boxed().toList(), 5, 0)) {
-      try (WholeCluster cluster = cluster(step, hasLogs)) {
+      try (WholeCluster cluster = cluster(step)) {
         new Run(cluster, step).assertNothingIsLost();
       } catch (AssertionError lost) {
         throw new AssertionError("after step " + step + " of " + steps, lost);
@@ -149,8 +146,7 @@ class PowerLossTest {
       VirtualTime time = new VirtualTime(seed);
       SimDisk disk = new SimDisk(time::now, new SplittableRandom(seed));
       VirtualTime.Node loop = time.node();
-      DataDir dir =
-          DataDir.open(disk.files().getPath("/new/data"), loop, new SimThreads(time), false);
+      DataDir dir = DataDir.open(disk.files().getPath("/new/data"), loop, new SimThreads(time));
       var first = dir.write(dir.resolve("file"), () -> "old").toCompletableFuture();
       time.runUntil(Duration.ofSeconds(1), first::isDone);
 

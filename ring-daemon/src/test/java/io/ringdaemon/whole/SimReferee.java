@@ -80,7 +80,7 @@ final class SimReferee {
                 Layout.PATIENT_VOTERS,
                 Layout.FIVE_HOSTS)
             .get((int) (seed % 5));
-    try (WholeCluster cluster = new WholeCluster(seed, layout, "table_log=" + (seed % 2 == 0))) {
+    try (WholeCluster cluster = new WholeCluster(seed, layout)) {
       SimReferee referee = new SimReferee(cluster);
       try {
         referee.play(choices);

@@ -1,5 +1,6 @@
 package io.ringdaemon.web;
 
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.Registrant;
@@ -137,7 +138,12 @@ public final class Views {
             .withTokens(tokens)
             .withTimestamp(NOW.minus(age).getEpochSecond(), 1)
             .withRegistered(NOW.minus(Duration.ofHours(3)).getEpochSecond())
-            .withVersions(Map.of(InstanceDesc.RING_DAEMON, 1L, InstanceDesc.VOTERS, 7L));
+            .withVersions(
+                Map.of(
+                    InstanceDesc.RING_DAEMON,
+                    ProtocolLevel.latest().number(),
+                    InstanceDesc.VOTERS,
+                    7L));
     Instant since = NOW.minus(Duration.ofMinutes(3));
     return new Instance(desc, tokens, health(health, since), since, health.equals("ahead"));
   }

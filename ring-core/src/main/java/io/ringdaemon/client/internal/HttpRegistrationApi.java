@@ -25,14 +25,14 @@ public final class HttpRegistrationApi implements RegistrationApi {
   @Override
   public Confirmation put(RegistrationRequest request) throws IOException {
     try (DaemonCaller once = newCaller.get()) {
-      return confirmation(call(once, "PUT", path(request), request.json(), TIMEOUT));
+      return confirmation(once.call("PUT", path(request), request.json(), TIMEOUT));
     }
   }
 
   @Override
   public Confirmation renew(RegistrationRequest request, String handover) throws IOException {
     String path = path(request) + "?wait=" + WAIT.toSeconds() + "s&handover=" + handover;
-    return confirmation(call(renewals, "PUT", path, request.json(), WAIT.plus(TIMEOUT)));
+    return confirmation(renewals.call("PUT", path, request.json(), WAIT.plus(TIMEOUT)));
   }
 
   @Override
@@ -43,26 +43,13 @@ public final class HttpRegistrationApi implements RegistrationApi {
   @Override
   public void delete(RegistrationRequest request) throws IOException {
     try (DaemonCaller once = newCaller.get()) {
-      call(once, "DELETE", path(request) + "?incarnation=" + request.incarnation(), "", TIMEOUT);
+      once.call("DELETE", path(request) + "?incarnation=" + request.incarnation(), "", TIMEOUT);
     }
   }
 
   private String path(RegistrationRequest request) {
     return "/api/v1/rings/%s/registrations/%s"
         .formatted(PercentEncoding.encode(ring), PercentEncoding.encode(request.id()));
-  }
-
-  private static String call(
-      DaemonCaller daemon, String method, String path, String json, Duration timeout)
-      throws IOException {
-    try {
-      return daemon.call(method, path, json, timeout);
-    } catch (RefusedException e) {
-      boolean unknownRoute = e.status() == 404 || e.status() == 405;
-      throw unknownRoute
-          ? e.withMessage(daemon + " doesn't know registrations: upgrade the daemon")
-          : e;
-    }
   }
 
   private static Confirmation confirmation(String json) throws IOException {

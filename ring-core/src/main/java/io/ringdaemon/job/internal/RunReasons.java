@@ -6,9 +6,9 @@ import io.ringdaemon.text.Printable;
 import java.util.regex.Pattern;
 
 /**
- * Hides passwords in the reason of a run, which everybody may read. Older libraries send an error's
- * text as the reason, and older daemons store it as it is. So a reason is masked both when it
- * arrives and when it is shown.
+ * Hides passwords in the reason of a run, which everybody may read. A program may send an error's
+ * text as the reason, and early releases have stored it as it was. So a reason is masked both when
+ * it arrives and when it is shown.
  */
 public final class RunReasons {
   public static final int MAX_LENGTH = 120;

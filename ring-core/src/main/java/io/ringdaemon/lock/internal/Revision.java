@@ -11,10 +11,9 @@ import io.ringdaemon.kv.Totals;
  * @param epoch of the leader that wrote it
  * @param number grows within an epoch
  * @param strong false if locks are advisory; then the table is empty
- * @param large whether all voters and possible leaders have {@code table_log}
  */
 public record Revision<V extends EntryMap<?, V>>(
-    long epoch, long number, boolean strong, boolean large, V table, ExecutedIds executed)
+    long epoch, long number, boolean strong, V table, ExecutedIds executed)
     implements EntryMap.Entry<Revision<V>> {
   @Override
   public String id() {

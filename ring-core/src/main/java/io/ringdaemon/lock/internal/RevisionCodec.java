@@ -61,7 +61,7 @@ public record RevisionCodec<V extends EntryMap<?, V>>(Codec<V> tables)
   private Revision<V> latest(Revisions<V> value) {
     return value
         .latest()
-        .orElseGet(() -> new Revision<>(0, 0, false, false, tables.empty(), ExecutedIds.NONE));
+        .orElseGet(() -> new Revision<>(0, 0, false, tables.empty(), ExecutedIds.NONE));
   }
 
   private LockRevision.Builder toProto(Revision<V> revision, ByteString table, List<Long> ids) {
@@ -69,20 +69,15 @@ public record RevisionCodec<V extends EntryMap<?, V>>(Codec<V> tables)
         .setEpoch(revision.epoch())
         .setNumber(revision.number())
         .setStrong(revision.strong())
-        .setLarge(revision.large())
+        .setLarge(true) // 0.11.0 reads it
         .setTable(table)
         .addAllExecuted(ids);
   }
 
   private Revisions<V> fromProto(LockRevision proto, V table, ExecutedIds executed) {
     Revision<V> revision =
-        new Revision<>(
-            proto.getEpoch(),
-            proto.getNumber(),
-            proto.getStrong(),
-            proto.getLarge(),
-            table,
-            executed);
+        new Revision<>(proto.getEpoch(), proto.getNumber(), proto.getStrong(), table, executed);
+
     return revision.epoch() == 0 ? empty() : empty().with(revision);
   }
 

@@ -104,8 +104,8 @@ public final class Lists {
   }
 
   /**
-   * The list's ETag, without quotes. It depends on names and data alone, so it also notices the
-   * edits of older leaders. It is for operators only, because it can confirm a guessed password.
+   * The list's ETag, without quotes. It depends on names and data alone. It is for operators only,
+   * because it can confirm a guessed password.
    */
   public static String tag(Map<String, ByteString> list) {
     MessageDigest digest = sha256();

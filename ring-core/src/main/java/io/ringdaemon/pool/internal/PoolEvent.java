@@ -106,7 +106,7 @@ public record PoolEvent(PoolEventRecord stored) {
     return stored.getHost();
   }
 
-  /** Who has changed the list; empty for other events, and if an older release took part. */
+  /** Who has changed the list; empty for other events, and if that wasn't stored. */
   public String actor() {
     return stored.getActor();
   }

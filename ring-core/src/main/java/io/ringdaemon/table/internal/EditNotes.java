@@ -10,9 +10,7 @@ public interface EditNotes {
    */
   void notePendingEdits(String text);
 
-  /**
-   * Keeps edits that a merge or an older leader has undone, in words. The first line names them.
-   */
+  /** Keeps edits that a merge has undone, in words. The first line names them. */
   void keepUndoneEdits(String text);
 
   /**

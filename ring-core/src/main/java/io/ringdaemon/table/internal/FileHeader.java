@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
  * (docs/dev/formats.md, "The header of a table's file").
  *
  * @param written Unix milliseconds
- * @param founded see {@link Recovery#founded}
+ * @param founded see {@link Lineage#founded}
  */
 public record FileHeader(long written, long founded) {
   private static final int TAG_BYTES = 5;

@@ -27,6 +27,11 @@ public interface ValueStore {
         }
 
         @Override
+        public boolean isSealed(Key<?> key) {
+          return false;
+        }
+
+        @Override
         public long maxBytes(Key<?> key) {
           return Long.MAX_VALUE;
         }
@@ -45,6 +50,9 @@ public interface ValueStore {
   long storedBytes(Key<?> key);
 
   long maxBytes(Key<?> key);
+
+  /** Whether a value has a {@link Seal}, as last read. Its watchers are told when this changes. */
+  boolean isSealed(Key<?> key);
 
   /** Why a value doesn't fit into this {@code share} of the limit; empty if it does. */
   <V extends Mergeable<V>> Optional<String> tooLarge(Key<V> key, V value, double share);

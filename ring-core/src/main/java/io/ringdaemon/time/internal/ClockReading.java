@@ -12,7 +12,7 @@ public record ClockReading(long time, long error, Basis basis, boolean unset) {
   public enum Basis {
     /** The host started without a clock, so the true time may be any later one. */
     GUESSED,
-    /** Only the host's clock. Older daemons never report anything else. */
+    /** Only the host's clock. */
     UNCHECKED,
     /** An epoch has been taken from it. */
     USED,

@@ -72,9 +72,7 @@ class DeltasTest {
   private static Revisions<LockTable> revision(long number, LockTable table) {
     ExecutedIds executed =
         ExecutedIds.NONE.with(LongStream.range(Math.max(0, number - 100), number).boxed().toList());
-    return REVISIONS
-        .empty()
-        .with(new Revision<>(5, number, true, number % 2 == 0, table, executed));
+    return REVISIONS.empty().with(new Revision<>(5, number, true, table, executed));
   }
 
   @Test

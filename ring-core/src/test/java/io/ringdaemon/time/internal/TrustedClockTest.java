@@ -57,13 +57,13 @@ class TrustedClockTest {
     host.skew(Duration.ofHours(hours));
     assertThat(clock.instant()).isEqualTo(time.now());
     assertThat(clock.trouble()).isPresent();
-    assertThat(clock.reading().time()).as("all that an older peer reads").isEqualTo(date(0));
+    assertThat(clock.reading().time()).isEqualTo(date(0));
     host.skew(Duration.ZERO);
     assertThat(clock.trouble()).isEmpty();
   }
 
   @Test
-  void anOlderPeerThatJumpsLosesTheTie() {
+  void aPeerWithAnUncheckedClockThatJumpsLosesTheTie() {
     runWithAPeer();
     hear("peer", 365, Basis.UNCHECKED);
     assertThat(trusted()).isZero();

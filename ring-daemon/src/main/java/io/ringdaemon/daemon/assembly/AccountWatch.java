@@ -28,8 +28,7 @@ import java.util.function.Supplier;
  * Finds hosts that undo the separation of teams. Each daemon has all data, but its own accounts, so
  * one host with anonymous readers shows everything.
  *
- * <p>Daemons only ask each other while one of them has limited accounts. Older ones don't answer,
- * and aren't named.
+ * <p>Daemons only ask each other while one of them has limited accounts.
  *
  * <p><b>Threading:</b> confined to the loop, except {@link #summary}. <b>Bounds:</b> one report for
  * each peer; {@link #MAX_ASKED} questions in each round.

@@ -13,9 +13,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /**
- * Chooses the file in which Prometheus pairs save their elected replicas. Older releases know only
- * {@value #USUAL}, so that name is used whenever it can be. But a ring named "ha" keeps the
- * elections of applications under the same name, and then the pairs give way.
+ * Chooses the file in which Prometheus pairs save their elected replicas. That is {@value #USUAL}.
+ * But a ring named "ha" keeps the elections of applications under the same name, and then the pairs
+ * give way.
  */
 final class PairsFile {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
@@ -26,25 +26,15 @@ final class PairsFile {
 
   /** Moves saved replicas to the file, and returns its name. Blocks; before any ring starts. */
   static String choose(NodeContext node) {
-    Path usual = node.dataDir().resolve(USUAL);
     Path spare = node.dataDir().resolve(SPARE);
     boolean hasRing = node.config().rings().containsKey("ha");
-    if (!Files.exists(spare) && !Files.exists(usual)) {
-      return hasRing ? SPARE : USUAL;
+    if (!hasReplicas(node)) {
+      return hasRing || Files.exists(spare) || hasElectionsOfRing(node) ? SPARE : USUAL;
     }
-    if (hasReplicas(node)) {
-      if (hasRing) {
-        move(usual, spare);
-      }
-      return hasRing ? SPARE : USUAL;
+    if (hasRing) {
+      move(node.dataDir().resolve(USUAL), spare);
     }
-    if (hasRing || hasElectionsOfRing(node)) {
-      return SPARE;
-    }
-    if (Files.exists(spare)) {
-      move(spare, usual);
-    }
-    return USUAL;
+    return hasRing ? SPARE : USUAL;
   }
 
   private static boolean hasReplicas(NodeContext node) {

@@ -54,7 +54,7 @@ final class RotationWatch {
     }
   }
 
-  /** For a host that hasn't answered: it is down, runs an older release, or wasn't asked yet. */
+  /** For a host that hasn't answered: it is down, or wasn't asked yet. */
   private static final Report SILENT = new Report(Optional.empty(), List.of());
 
   private final Mesh mesh;

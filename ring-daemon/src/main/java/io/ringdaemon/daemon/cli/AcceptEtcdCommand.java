@@ -2,7 +2,6 @@ package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.ClientCommand;
-import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Table;
@@ -38,9 +37,7 @@ final class AcceptEtcdCommand extends ClientCommand {
   protected int ask(DaemonClient daemon) {
     String path = "/api/v1/etcd/clusters/" + PercentEncoding.encode(id) + "/accept";
     Answer answer = daemon.change("POST", path, null);
-    if (answer.absent()) {
-      throw new CommandFailure(ExitCode.NO, "This daemon is too old to check the IDs of etcd.");
-    }
+
     JsonNode body = answer.orFail().body();
     if (json()) {
       printJson(body);

@@ -204,12 +204,11 @@ final class ForgetCommand extends ClientCommand {
   }
 
   /**
-   * A sentence for each ring of other hosts that has the instance. An older daemon can't tell, and
-   * a limited account isn't told.
+   * A sentence for each ring of other hosts that has the instance. A limited account isn't told.
    */
   private static List<String> leftElsewhere(DaemonClient daemon, String id) {
     Answer answer = daemon.get("/api/v1/instances/" + PercentEncoding.encode(id) + "/other-rings");
-    if (answer.absent() || answer.status() == 403) {
+    if (answer.status() == 403) {
       return List.of();
     }
     List<String> left = new ArrayList<>();

@@ -103,7 +103,7 @@ final class LeaderCommand extends ClientCommand {
     List<String> lines = new ArrayList<>();
     lines.add("ring-daemon: The election \"%s\" has no leader.".formatted(ring));
     for (JsonNode candidate : election.body().path("candidates")) {
-      String obstacle = Table.field(candidate, "obstacle"); // an older daemon only has the status
+      String obstacle = Table.field(candidate, "obstacle");
       lines.add(
           "  %s on %s: %s"
               .formatted(

@@ -96,9 +96,7 @@ final class ResignCommand extends ClientCommand {
     Answer answer =
         daemon.change(
             "POST", path + "/candidates/" + PercentEncoding.encode(candidate) + "/promote", null);
-    if (answer.absent() && !answer.isProblem("unknown-election")) {
-      throw new CommandFailure(ExitCode.NO, "This daemon is too old for --to. Upgrade it.");
-    }
+
     String id = Table.field(answer.orFail().body(), "promotedId");
     long began = daemon.ticker().nanoTime();
     Optional<String> leader = candidateThatIs("leader", daemon, path);

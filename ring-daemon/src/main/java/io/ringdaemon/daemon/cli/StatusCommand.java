@@ -2,7 +2,6 @@ package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.ClientCommand;
-import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.JsonTree;
@@ -61,9 +60,7 @@ final class StatusCommand extends ClientCommand {
     Answer answer =
         daemon.changeOnceWithin(
             "POST", "/api/v1/problem-hooks/test", JsonTree.NODES.objectNode(), HOOK_TIME);
-    if (answer.absent()) {
-      throw new CommandFailure(ExitCode.NO, "This daemon is too old to send a test message.");
-    }
+
     JsonNode hooks = answer.orFail().body().path("hooks");
     if (json()) {
       printJson(answer.body());

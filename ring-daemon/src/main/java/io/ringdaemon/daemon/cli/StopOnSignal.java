@@ -33,8 +33,8 @@ final class StopOnSignal {
       Map.of("INT", 130, "USR1", 138, "TERM", 143);
 
   /**
-   * With the value "restart", SIGINT announces a restart too. That is for supervisors, which may
-   * send their signal to an older daemon: it would die of SIGUSR1 without running its stop hooks.
+   * With the value "restart", SIGINT announces a restart too. The unit for systemd restarts the
+   * daemon that way.
    */
   private static final String SIGINT_VARIABLE = "RING_DAEMON_SIGINT";
 

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * @param restartGrace how long this node's instances keep their keys after it has announced a
  *     restart
  * @param quickFailover whether to report the work of a crashed process as ended, given proof
- * @param tableLog whether changes of locks, jobs and pools are appended to logs
+ * @param tableLog is ignored. It is still accepted, because {@code init} has written it
  * @param onProblem hooks that are told of problems that last
  * @param discoverRings whether to observe every ring that {@code discovery} finds
  * @param autoForgetDiscovered in which of them dead instances are forgotten

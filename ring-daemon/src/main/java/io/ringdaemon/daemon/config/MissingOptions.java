@@ -32,17 +32,16 @@ public final class MissingOptions {
   }
 
   private static String paragraph(RecommendedOption option) {
-    return "%s\n  Gain: %s\n  First: All daemons must run %s or later. %s\n  Lines:\n%s"
+    return "%s\n  Gain: %s\n  First: %s\n  Lines:\n%s"
         .formatted(
             option.name(),
             option.gain(),
-            option.since(),
             option.needs(),
             String.join("\n", option.lines()).indent(4));
   }
 
   static List<RecommendedOption> find(DaemonConfig config, List<Layer> layers) {
-    return RecommendedOption.of(EnumSet.complementOf(EnumSet.of(Scope.NEW))).stream()
+    return RecommendedOption.of(EnumSet.complementOf(EnumSet.of(Scope.NEW, Scope.RETIRED))).stream()
         .flatMap(option -> places(option, config, layers))
         .filter(option -> !Layer.anySets(layers, option.path()))
         .toList();

@@ -14,12 +14,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A row of {@code recommended.txt}: an option that is off by default only because older releases
- * lacked it. Options that move keys, such as {@code key_hash}, aren't among them: the join token
- * has those.
+ * A row of {@code recommended.txt}: an option that is off by default, but that new clusters get.
+ * Options that move keys, such as {@code key_hash}, aren't among them: the join token has those.
  *
  * @param path where {@code *} stands for the name of a ring
- * @param since the release that introduced it
+ * @param since the release since which {@code init} writes it
  */
 public record RecommendedOption(
     List<String> path, String value, Scope scope, String since, String gain, String needs) {
@@ -36,7 +35,9 @@ public record RecommendedOption(
     VOTERS,
 
     /** To a ring in etcd or Consul. */
-    STORE
+    STORE,
+    /** Nowhere any more, but {@code init} must recognize the files in which it has written it. */
+    RETIRED
   }
 
   /** Those with one of these scopes, in the table's order. */

@@ -60,7 +60,6 @@ public final class DataDir implements AutoCloseable {
   private final Path directory;
   private final Loop loop;
   private final String trouble;
-  private final boolean hasLogs;
   private final KeptFiles kept;
   private final OlderFiles older;
   private final @Nullable FileChannel lockFile;
@@ -89,15 +88,9 @@ public final class DataDir implements AutoCloseable {
   }
 
   private DataDir(
-      Path directory,
-      Loop loop,
-      Threads threads,
-      boolean hasLogs,
-      String trouble,
-      @Nullable FileChannel lockFile) {
+      Path directory, Loop loop, Threads threads, String trouble, @Nullable FileChannel lockFile) {
     this.threads = threads;
     this.disk = threads.start("ring-disk");
-    this.hasLogs = hasLogs;
     this.directory = directory;
     this.loop = loop;
     this.trouble = trouble;
@@ -106,18 +99,17 @@ public final class DataDir implements AutoCloseable {
     this.older = new OlderFiles(directory);
   }
 
-  /** Opens it for a command, without {@code table_log}. */
+  /** Opens it with real threads. */
   public static DataDir open(Path path, Loop loop) {
-    return open(path, loop, RealThreads.INSTANCE, false);
+    return open(path, loop, RealThreads.INSTANCE);
   }
 
   /**
    * Makes and locks the directory, and converts the files of an older release.
    *
-   * @param hasLogs whether changes of tables are appended to logs
    * @throws DataDirHeld another daemon has it
    */
-  public static DataDir open(Path path, Loop loop, Threads threads, boolean hasLogs) {
+  public static DataDir open(Path path, Loop loop, Threads threads) {
     Path directory = path.toAbsolutePath().normalize(); // as messages show it
     try {
       create(directory);
@@ -126,7 +118,7 @@ public final class DataDir implements AutoCloseable {
         file.close();
         throw new DataDirHeld(directory);
       }
-      DataDir opened = new DataDir(directory, loop, threads, hasLogs, "", file);
+      DataDir opened = new DataDir(directory, loop, threads, "", file);
       opened.older.convert(opened.kept);
       opened.kept.findEarlierOnes();
       return opened;
@@ -135,7 +127,6 @@ public final class DataDir implements AutoCloseable {
           directory,
           loop,
           threads,
-          hasLogs,
           "data_dir %s can't be used: %s".formatted(directory, text(unwritable)),
           null);
     }
@@ -168,10 +159,6 @@ public final class DataDir implements AutoCloseable {
   /** Any thread. */
   RandomGenerator chance() {
     return threads.chance();
-  }
-
-  boolean hasLogs() {
-    return hasLogs;
   }
 
   public KeptFiles kept() {
@@ -406,7 +393,7 @@ public final class DataDir implements AutoCloseable {
     }
     disk.shutdown();
     try {
-      if (!disk.awaitTermination(hasLogs ? SECONDS_TO_FOLD : 2, TimeUnit.SECONDS)) {
+      if (!disk.awaitTermination(SECONDS_TO_FOLD, TimeUnit.SECONDS)) {
         disk.shutdownNow();
       }
       if (lockFile != null) {

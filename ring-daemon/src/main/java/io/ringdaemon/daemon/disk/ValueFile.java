@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a copy of a gossiped value in the data directory, so that it survives a restart of all
  * nodes. A {@link FileHeader} proves that the file is whole. Its modification time says until when
- * this node ran. With {@code table_log}, a table's changes go into a {@link TableLog}, which a stop
- * or the next start folds in. Files that another program empties or removes are written anew,
- * before the next write of any table.
+ * this node ran. A table's changes go into a {@link TableLog}, which a stop or the next start folds
+ * in. Files that another program empties or removes are written anew, before the next write of any
+ * table.
  *
  * <p><b>Threading:</b> created off the loop, then confined to it. <b>Bounds:</b> at most five
  * writes and 1 MB a second, apart from {@link #flush}.
@@ -83,9 +83,9 @@ public final class ValueFile<V> {
     this(world, dir, name, new WholeFormat<>(encoder, decoder), false);
   }
 
-  /** For a table, which has a log if the directory says so. */
+  /** For a table, which has a log. */
   public ValueFile(World world, DataDir dir, String name, TableLog.Format<V> format) {
-    this(world, dir, name, format, dir.hasLogs());
+    this(world, dir, name, format, true);
   }
 
   private ValueFile(

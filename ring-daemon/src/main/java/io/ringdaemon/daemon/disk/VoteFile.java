@@ -16,8 +16,7 @@ import java.util.regex.Pattern;
 
 /**
  * A node's last grant and its list of voters, as one line of words (docs/dev/formats.md, "Votes").
- * A longer grant than the standard one comes first, so that an older daemon refuses the file: it
- * would end that grant early.
+ * A grant that is longer than the standard one comes first.
  */
 public record VoteFile(DataDir dir, String name) implements VoteStore {
   private static final String CHECKSUM = " crc32c=";

@@ -75,8 +75,8 @@ final class RunningDaemons {
   }
 
   /**
-   * Mimir, Loki and Tempo drop the node from each entry when they write the ring, and older ones
-   * the versions too. What was known before then counts until the daemon's next heartbeat.
+   * Mimir, Loki and Tempo drop the node from each entry when they write the ring, and their older
+   * releases the versions too. What was known before then counts until the daemon's next heartbeat.
    */
   private Optional<RunningDaemon> daemon(
       Instance instance,

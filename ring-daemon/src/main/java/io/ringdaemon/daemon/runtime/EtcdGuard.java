@@ -69,7 +69,7 @@ public final class EtcdGuard {
   enum Opinion {
     AGREES,
     DISAGREES,
-    /** Its read has failed, or it runs 0.10.0. */
+    /** Its read has failed. */
     UNKNOWN
   }
 

@@ -27,7 +27,7 @@ final class HistoryRule {
     DISAGREE,
     /** The daemon still tries to reach the peers that it had before its start. */
     AWAITED,
-    /** One of them runs, but is older or doesn't answer. */
+    /** One of them runs, but can't tell or doesn't answer. */
     UNKNOWN,
     AGREE
   }

@@ -96,8 +96,7 @@ public final class KeptFileWarnings implements Feature {
               ProblemCode.DATA_SET_ASIDE,
               "undone edit",
               "Edits were undone by another leader%s.".formatted(detail),
-              "It had missed them, or runs an older release. This host's version is kept in %s."
-                  .formatted(file),
+              "It had missed them. This host's version is kept in %s.".formatted(file),
               "Read that file, and make the edits again that you still want. Then delete it.");
       case HOLD ->
           warning(

@@ -4,9 +4,9 @@ import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.daemon.config.RingConfig;
 import io.ringdaemon.daemon.peers.StorePeers;
 import io.ringdaemon.election.LeaderLock;
-import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.store.StoreLock;
+import io.ringdaemon.table.TableStore;
 import io.ringdaemon.vote.FirstVoters;
 import io.ringdaemon.vote.StampedList;
 import io.ringdaemon.vote.Vote;
@@ -50,7 +50,7 @@ sealed interface RingMode {
   @Nullable LeaderLock lock();
 
   /** See {@link RingRuntime#leaderTables}. */
-  Optional<KvStore> leaderTables();
+  Optional<TableStore> leaderTables();
 
   /** Begins to wait for the ring's first voters, if it can get any. On the loop. */
   default Optional<FirstVoters> awaitVoters(RingMember member, Runnable onPromised) {
@@ -76,8 +76,8 @@ sealed interface RingMode {
     }
 
     @Override
-    public Optional<KvStore> leaderTables() {
-      return Optional.of(store.store());
+    public Optional<TableStore> leaderTables() {
+      return Optional.of(store.tables());
     }
 
     @Override
@@ -90,7 +90,7 @@ sealed interface RingMode {
 
   /** In gossip, with the configured voters or those that this node has promised to use. */
   final class Voted implements RingMode {
-    private final KvStore tables;
+    private final TableStore tables;
     private final VoteContact contact;
     private final Vote vote;
 
@@ -99,7 +99,7 @@ sealed interface RingMode {
         RingStore store,
         RingConfig.LeaderElection election,
         Optional<StampedList> promised) {
-      this.tables = store.store();
+      this.tables = store.tables();
       this.contact = new VoteContact(node, store.ring());
       this.vote =
           Voters.start(
@@ -115,7 +115,7 @@ sealed interface RingMode {
     }
 
     @Override
-    public Optional<KvStore> leaderTables() {
+    public Optional<TableStore> leaderTables() {
       return Optional.of(tables);
     }
 
@@ -130,7 +130,7 @@ sealed interface RingMode {
     private final NodeContext node;
     private final RingStore store;
     private final @Nullable StoreLock lock;
-    private final Optional<KvStore> fenced;
+    private final Optional<TableStore> fenced;
 
     private InStore(NodeContext node, RingStore store, RingConfig options) {
       this.node = node;
@@ -138,7 +138,7 @@ sealed interface RingMode {
       this.lock = store.lock(options.instanceIdOr(node.self().name()));
       this.fenced =
           lock != null && node.config().memberlist().joinThroughStore()
-              ? Optional.of(store.fenced(lock, node.gossip().orElseThrow().store().liveness()))
+              ? Optional.of(store.fenced(lock, node.gossip().orElseThrow().store()))
               : Optional.empty();
     }
 
@@ -148,7 +148,7 @@ sealed interface RingMode {
     }
 
     @Override
-    public Optional<KvStore> leaderTables() {
+    public Optional<TableStore> leaderTables() {
       return fenced;
     }
 

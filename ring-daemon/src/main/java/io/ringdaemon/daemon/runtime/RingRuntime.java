@@ -16,7 +16,6 @@ import io.ringdaemon.election.Majority;
 import io.ringdaemon.election.Policy;
 import io.ringdaemon.internal.MeshState;
 import io.ringdaemon.internal.StoreOption;
-import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.lifecycle.Lifecycler;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
 import io.ringdaemon.lifecycle.Phase;
@@ -29,6 +28,7 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.AnnouncedHashes;
 import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.store.StoreException;
+import io.ringdaemon.table.TableStore;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.vote.FirstVoters;
 import io.ringdaemon.vote.Vote;
@@ -282,7 +282,7 @@ public final class RingRuntime {
    * Where the tables are that only the leader changes. Empty unless the ring is in gossip, or in
    * etcd or Consul with {@code memberlist.join_through_store}. Any thread.
    */
-  public Optional<KvStore> leaderTables() {
+  public Optional<TableStore> leaderTables() {
     return mode.leaderTables();
   }
 

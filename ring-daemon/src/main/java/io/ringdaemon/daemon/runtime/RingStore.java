@@ -16,8 +16,10 @@ import io.ringdaemon.store.consul.ConsulBackend;
 import io.ringdaemon.store.consul.ConsulLock;
 import io.ringdaemon.store.etcd.EtcdStore;
 import io.ringdaemon.store.multi.MultiKvStore;
+import io.ringdaemon.table.TableStore;
 import io.ringdaemon.table.internal.FencedStore;
 import io.ringdaemon.table.internal.TableBackend;
+import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
@@ -77,13 +79,23 @@ public record RingStore(
         : null;
   }
 
+  /** Where its tables are: in gossip, or else each in one value of the store. */
+  public TableStore tables() {
+    if (kvstore.store() == Store.MEMBERLIST) {
+      return new TableStore.Gossiped(store, gossip.orElseThrow().courier());
+    }
+    return new TableStore.Values(
+        store, store instanceof RemoteKvStore remote ? remote : ValueStore.IN_MEMORY);
+  }
+
   /** The tables in etcd or Consul that only the holder of the ring's {@link #lock} changes. */
-  KvStore fenced(StoreLock lock, Liveness mesh) {
+  TableStore fenced(StoreLock lock, GossipKvStore peers) {
     RemoteKvStore remote = (RemoteKvStore) store;
     TableBackend backend =
         remote.tables(
             lock, this::reportRestore, what -> remote.damageNote(key).add(what, local.now()));
-    return new FencedStore(local.loop(), backend, mesh, remote);
+    return new TableStore.Fenced(
+        new FencedStore(local.loop(), backend, peers.liveness(), remote), peers.courier());
   }
 
   /** Whether the ring's jobs have left their one value, as far as this node has read it. */

@@ -365,7 +365,7 @@ public final class InitCommand extends CliCommand {
     if (change.optionsUnconfirmed()) {
       err()
           .println(
-              "The other hosts didn't tell their voters, as older releases don't, so those of the token are used. Check them with \"ring-daemon status\".");
+              "The other hosts didn't tell their voters, so those of the token are used. Check them with \"ring-daemon status\".");
       err().flush();
     }
     new NextSteps(change.node(), installation.isService(), out())

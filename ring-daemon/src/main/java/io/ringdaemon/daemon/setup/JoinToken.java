@@ -199,10 +199,7 @@ public record JoinToken(
     return Objects.requireNonNullElse(input.findWithinHorizon(line, MAX_INPUT), "");
   }
 
-  /**
-   * One line, or several if it has certificates. With a store it has no seeds, so older releases
-   * ask for a later version, and don't set up a ring in gossip.
-   */
+  /** One line, or several if it has certificates. With a store it has no seeds. */
   String text() {
     String fields = String.join(" ", fields());
     if (store.isEmpty() || fields.length() <= FIELDS_PER_LINE) {

@@ -167,19 +167,20 @@ record NodeSetup(
     return configuration(recommended());
   }
 
-  /** What earlier releases wrote, which knew fewer options. */
+  /** What earlier releases wrote, which recommended other options. */
   List<String> earlierConfigurations() {
     List<RecommendedOption> byAge =
-        recommended().stream()
+        recommended(Scope.RETIRED).stream()
             .sorted(Comparator.comparing(it -> ModuleDescriptor.Version.parse(it.since())))
             .toList();
-    return IntStream.range(0, byAge.size())
+    return IntStream.rangeClosed(0, byAge.size())
         .mapToObj(count -> configuration(byAge.subList(0, count)))
         .toList();
   }
 
-  private List<RecommendedOption> recommended() {
+  private List<RecommendedOption> recommended(Scope... further) {
     Set<Scope> scopes = EnumSet.of(Scope.ALWAYS, Scope.LASTING, Scope.NEW);
+    scopes.addAll(List.of(further));
     if (cluster.store().isPresent()) {
       scopes.add(Scope.STORE);
     } else if (!cluster.ring().voters().isEmpty()) {

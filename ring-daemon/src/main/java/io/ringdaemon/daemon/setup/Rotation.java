@@ -153,7 +153,7 @@ final class Rotation {
             .collect(Collectors.joining(", "));
     if (!missing.isEmpty()) {
       throw refused(
-          "These hosts don't have the new secrets, are down, or need an upgrade: %s. There, run \"ring-daemon rotate --accept\". To cut them off instead, add --force."
+          "These hosts don't have the new secrets, or are down: %s. There, run \"ring-daemon rotate --accept\". To cut them off instead, add --force."
               .formatted(missing));
     }
   }

@@ -69,8 +69,8 @@ final class TrialJoin implements Mesh.Listener {
   }
 
   /**
-   * Returns the options that the cluster has now; empty if its daemons are too old to tell. Fails
-   * with the reason why the daemon couldn't join, which is temporary if no host answers.
+   * Returns the options that the cluster has now; empty if no daemon tells them. Fails with the
+   * reason why the daemon couldn't join, which is temporary if no host answers.
    */
   static Optional<SharedOptions> run(NodeSetup node, Interruption interruption) throws IOException {
     LogManager.getLogManager().reset(); // the mesh's log would repeat the reason
@@ -132,7 +132,7 @@ final class TrialJoin implements Mesh.Listener {
       return Optional.empty();
     }
     var unused = interruption.await(PAUSE, () -> answers.size() >= callers.size());
-    if (answers.values().stream().map(this::votersWithPorts).distinct().count() > 1) {
+    if (answers.values().stream().map(it -> Set.copyOf(it.voters())).distinct().count() > 1) {
       throw refused(
           answers.entrySet().stream()
               .map(answer -> answer.getKey() + " has " + answer.getValue().voters())
@@ -144,13 +144,6 @@ final class TrialJoin implements Mesh.Listener {
     }
     boolean signIn = answers.values().stream().anyMatch(SharedOptions::readersSignIn);
     return answers.values().stream().findFirst().map(options -> options.withSignIn(signIn));
-  }
-
-  /** Older daemons answer with the text of their file, which may leave out the port. */
-  private Set<String> votersWithPorts(SharedOptions options) {
-    return options.voters().stream()
-        .map(voter -> HostAddresses.written(voter, node.address().port()).toString())
-        .collect(Collectors.toSet());
   }
 
   private void contactSeeds() {

@@ -98,11 +98,7 @@ public final class DrainCommand extends ClientCommand {
       return undo(daemon);
     }
     Answer impact = daemon.get(PATH + "/check", ATTEMPT);
-    if (impact.absent() && (check || safe)) {
-      throw new CommandFailure(
-          ExitCode.NO,
-          "This daemon is too old for --check and --safe. Restart it with this release.");
-    }
+
     if (check) {
       return printCheck(impact.orFail().body());
     }

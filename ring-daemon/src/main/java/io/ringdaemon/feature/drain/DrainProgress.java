@@ -107,7 +107,7 @@ record DrainProgress(List<String> remaining, List<String> warnings, List<String>
     }
   }
 
-  /** The nodes that are restarting or drained. Older voters don't say so in their answers. */
+  /** The nodes that are restarting or drained. */
   private static Set<String> leaving(Ring ring) {
     return ring.instances().stream()
         .map(one -> one.desc().origin())

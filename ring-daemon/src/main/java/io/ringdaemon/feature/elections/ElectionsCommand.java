@@ -1,7 +1,6 @@
 package io.ringdaemon.feature.elections;
 
 import io.ringdaemon.daemon.console.Ages;
-import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
@@ -48,21 +47,14 @@ public final class ElectionsCommand extends ClientCommand {
     }
     String path = "/api/v1/elections" + name.map(it -> "/" + PercentEncoding.encode(it)).orElse("");
     if (remove) {
-      body(daemon.change("DELETE", path, null));
+      daemon.change("DELETE", path, null).orFail();
       err().println("Removed the election " + name.orElseThrow() + ".");
     } else if (name.isPresent()) {
-      showOne(body(daemon.get(path)));
+      showOne(daemon.get(path).orFail().body());
     } else {
-      showAll(body(daemon.get(path)));
+      showAll(daemon.get(path).orFail().body());
     }
     return ExitCode.OK;
-  }
-
-  private static JsonNode body(Answer answer) {
-    if (answer.status() == 405 || (answer.absent() && !answer.isProblem("unknown-election"))) {
-      throw new CommandFailure(ExitCode.NO, "This daemon is too old for that. Upgrade it.");
-    }
-    return answer.orFail().body();
   }
 
   private void showAll(JsonNode body) {

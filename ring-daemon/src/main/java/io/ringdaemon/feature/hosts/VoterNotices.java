@@ -63,7 +63,7 @@ final class VoterNotices {
             "",
             "The voters of the ring %s are %s now, but this host's configuration doesn't say so yet."
                 .formatted(ring, inUse),
-            "That matters only if this host loses its data_dir, or gets an older release.",
+            "That matters only if this host loses its data_dir.",
             "To update the file, run on this host: " + command(ring, vote.configured(), inUse)));
   }
 

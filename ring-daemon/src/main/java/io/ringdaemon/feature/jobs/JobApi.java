@@ -546,7 +546,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, Supplier<Stri
     };
   }
 
-  /** Older programs send no epoch, and may take only 204 for a success. */
+  /** A program that sends no epoch may take only 204 for a success. */
   private static Response done(JobRequest request, JobResult result) {
     return request.getRun().getEpoch() == 0 || result.getWarning().isEmpty()
         ? Response.empty(204)

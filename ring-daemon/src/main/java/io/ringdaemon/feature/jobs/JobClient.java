@@ -67,7 +67,7 @@ final class JobClient {
   enum End {
     BY_ITSELF(""),
     STOPPED("&stopped=true"),
-    /** Older daemons don't know "lost". */
+
     LOST("&stopped=true&lost=true");
 
     private final String query;
@@ -79,7 +79,7 @@ final class JobClient {
 
   /**
    * Reports the end of the run, and tries for {@code limit}. After that the leader records it as
-   * lost. {@code errors}: the end of its standard error, which older daemons ignore.
+   * lost. {@code errors}: the end of its standard error.
    */
   void end(End how, int exitCode, String reason, String errors, Duration limit) {
     Moment began = now();

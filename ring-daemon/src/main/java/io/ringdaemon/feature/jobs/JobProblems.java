@@ -289,11 +289,11 @@ final class JobProblems {
 
   private static Finding leftOut(List<String> names) {
     return warning(
-        ProblemCode.OLDER_RELEASE,
-        "older daemons",
+        ProblemCode.NO_GOSSIP,
+        "no gossip",
         "These daemons can't use jobs that are entries in the store: " + Wording.names(names) + ".",
         "No job runs on their hosts, and the others don't let them lead.",
-        "Upgrade them, and set memberlist.join_through_store. Or go back with \"ring-daemon jobs --fold\": see docs/stores.md.");
+        "Set memberlist.join_through_store there. Or go back with \"ring-daemon jobs --fold\": see docs/stores.md.");
   }
 
   private static Finding warning(

@@ -14,8 +14,10 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.proto.Job;
+import io.ringdaemon.table.NoDisk;
 import io.ringdaemon.table.SavedTable;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.TableStore;
 import io.ringdaemon.table.internal.FencedStore;
 import io.ringdaemon.table.internal.log.TableFormat;
 import java.util.Optional;
@@ -59,7 +61,7 @@ record JobRing(
           Optional::empty);
     }
     String name = RingValue.JOBS.file(place.ring());
-    Optional<KvStore> led = runtime.leaderTables();
+    Optional<TableStore> led = runtime.leaderTables();
     Optional<TableFile<JobTable>> file =
         place.gossip().isPresent()
             ? Optional.of(openFile(node, name, votes))
@@ -67,7 +69,7 @@ record JobRing(
                 any ->
                     openFile(node, RingValue.JOB_ENTRIES.file(place.ring()), false)
                         .withoutAgeLimit());
-    TableDisk<JobTable> disk = file.isPresent() ? file.get() : TableDisk.none(JobTable.EMPTY);
+    TableDisk<JobTable> disk = file.isPresent() ? file.get() : new NoDisk<>(JobTable.EMPTY);
     if (place.kvstore().store() == KvStoreConfig.Store.MULTI) {
       // Other hosts may still use the old store alone, or the new one already.
       Key<JobTable> key = RingValue.JOBS.key(place.key());
@@ -79,17 +81,16 @@ record JobRing(
       return new JobRing(
           ring, place.store(), Optional.empty(), file, moving, refusal, Optional::empty);
     }
-    var courier = led.flatMap(any -> node.gossip()).map(it -> it.store().courier()).orElse(null);
-    KvStore store = led.orElse(place.store());
+    TableStore tables = led.orElseGet(place::tables);
     JobMember member =
         node.create(
             () -> {
               file.ifPresent(TableFile::beginUse);
-              return new JobMember(place.world(), store, node.self(), ring, courier, disk);
+              return new JobMember(place.world(), tables, node.self(), ring, disk);
             });
     return new JobRing(
         ring,
-        store,
+        tables.kv(),
         Optional.of(member),
         file,
         Optional.empty(),

@@ -28,7 +28,7 @@ record JobView(Job job, JobRing ring, long now, boolean unconfirmed) {
   /** A standby takes a lost service within so many milliseconds. */
   private static final long TAKEOVER = 3_000;
 
-  /** When a job was paused, and by whom. 0 and empty where an older release took part. */
+  /** When a job was paused, and by whom. 0 and empty if that wasn't stored. */
   record Pause(long at, String by) {
     /** Completes "The job was paused". */
     String text() {

@@ -214,7 +214,7 @@ public final class Jobs implements Feature, SnapshotSource {
                     job -> job.last().getEnded() / 1e3)
                 .addSome(
                     "ring_daemon_job_paused_timestamp_seconds",
-                    "Only for a paused job: when it was paused, and by whom. 0 if an older release did.",
+                    "Only for a paused job: when it was paused, and by whom. 0 if that wasn't stored.",
                     job ->
                         job.pause()
                             .map(it -> new Gauges.Sample(it.at() / 1e3, Labels.of("by", it.by()))))

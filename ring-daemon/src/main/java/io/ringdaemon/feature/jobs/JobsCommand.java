@@ -47,7 +47,8 @@ public final class JobsCommand extends ClientCommand {
 
   @Option(
       names = "--fold",
-      description = "In etcd and Consul: make all jobs one value again, as older releases need it.")
+      description =
+          "In etcd and Consul: make all jobs one value again, as daemons without gossip need it.")
   private boolean fold;
 
   @Override
@@ -108,7 +109,7 @@ public final class JobsCommand extends ClientCommand {
     return ExitCode.OK;
   }
 
-  /** Not in columns, because scripts count those. Older daemons name no ring. */
+  /** Not in columns, because scripts count those. */
   private void showRings(JsonNode body) {
     if (body.hasNonNull("ring")) {
       err().println("Ring: " + ring(body));

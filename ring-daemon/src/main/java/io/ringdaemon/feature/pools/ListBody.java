@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 /**
  * Reads and checks the JSON that sets or changes the list or the settings of a pool.
  *
- * @param ifMatch the same as the header. An older daemon ignores that, but refuses this field.
+ * @param ifMatch the same as the header {@code If-Match}
  */
 record ListBody(PoolEdit edit, Optional<String> ifMatch) {
   private static final Map<String, PoolEdit.Verb> VERBS =

@@ -277,8 +277,7 @@ final class PoolApi {
     requireMemory(request);
     ListBody body = ListBody.creation(request.body());
     PoolEdit edit = body.edit().toBuilder().setVerb(PoolEdit.Verb.CREATE).build();
-    // An edit that adds nothing asks the leader whether the pool exists. Older leaders know it,
-    // too.
+    // An edit that adds nothing asks the leader whether the pool exists.
     PoolEdit.Builder nothing = PoolEdit.newBuilder().setVerb(PoolEdit.Verb.ADD).setForce(true);
     return requests
         .decide(conditional(request, body.ifMatch()).setEdit(nothing))

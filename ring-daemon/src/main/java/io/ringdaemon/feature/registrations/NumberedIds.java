@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
  * node with the lowest name (docs/dev/formats.md, "Reserved IDs"). If another daemon was faster,
  * the process is refused and tries the next number.
  *
- * <p><b>Not guaranteed:</b> an arbiter that doesn't answer, such as an older release, reserves
- * nothing. Then the later registration keeps the ID, as after any other race.
+ * <p><b>Not guaranteed:</b> an arbiter that doesn't answer reserves nothing. Then the later
+ * registration keeps the ID, as after any other race.
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link #MAX_RESERVATIONS}, and one open
  * question for each waiting request.

@@ -238,10 +238,7 @@ public final class RegisterCommand extends CliCommand {
     if (!(failure instanceof RefusedException refused)) {
       return new CommandFailure(ExitCode.UNREACHABLE, Failures.message(failure));
     }
-    if (refused.status() == 404 || refused.status() == 405) {
-      return new CommandFailure(
-          ExitCode.NO, "The daemon at " + daemon + " doesn't know registrations. Upgrade it.");
-    }
+
     return new CommandFailure(
         refused.status() == 400 ? ExitCode.USAGE : ExitCode.NO, Failures.message(refused));
   }

@@ -187,10 +187,7 @@ public final class Registrations implements Feature {
     return new HttpProblem(409, detail).ofType("id-taken");
   }
 
-  /**
-   * It is in the query, because older daemons refuse a body with a field that they don't know.
-   * {@code ring-daemon register} moves no data in any release, so it needn't say that.
-   */
+  /** From the query. {@code ring-daemon register} moves no data, so it needn't say that. */
   private static Optional<HandoverProgress> handover(Request request) {
     if (request.header("User-Agent").filter("ring-daemon"::equals).isPresent()) {
       return Optional.of(HandoverProgress.NONE);

@@ -9,22 +9,20 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ChangeReport {
   private ChangeReport() {}
 
-  /** Of an older leader's answer, it has only the numbers of added and removed items. */
   public static ObjectNode json(PoolResult result, int restarted) {
     ObjectNode json =
         JsonNodeFactory.instance
             .objectNode()
             .put("added", result.getAdded())
             .put("removed", result.getRemoved());
-    if (result.hasChange()) {
-      PoolChange change = result.getChange();
-      json.put("changed", change.getChanged())
-          .put("restarted", restarted)
-          .put("withoutData", change.getWithoutData());
-      change.getFirstAddedList().forEach(json.putArray("firstAdded")::add);
-      change.getFirstRemovedList().forEach(json.putArray("firstRemoved")::add);
-      change.getFirstChangedList().forEach(json.putArray("firstChanged")::add);
-    }
+
+    PoolChange change = result.getChange();
+    json.put("changed", change.getChanged())
+        .put("restarted", restarted)
+        .put("withoutData", change.getWithoutData());
+    change.getFirstAddedList().forEach(json.putArray("firstAdded")::add);
+    change.getFirstRemovedList().forEach(json.putArray("firstRemoved")::add);
+    change.getFirstChangedList().forEach(json.putArray("firstChanged")::add);
     return json;
   }
 }

@@ -15,14 +15,14 @@ import java.util.regex.Pattern;
  * which then records the worker's real host.
  *
  * @param address the worker's; may be empty
- * @param cluster the label of the daemon's cluster; absent where an older release takes part
+ * @param cluster the label of the daemon's cluster
  */
-record OwnHost(String node, String address, boolean drained, Optional<String> cluster) {
+record OwnHost(String node, String address, boolean drained, String cluster) {
   private static final int MAX_PART = 300;
 
   private static final Pattern TEXT =
       Pattern.compile(
-          "(?:cluster=(?<cluster>(?:[0-9a-f]{2}){0,1024})/)?(?<state>drained|active)/(?<address>[^/]{0,%d})/(?<node>.{1,%d})"
+          "cluster=(?<cluster>(?:[0-9a-f]{2}){0,1024})/(?<state>drained|active)/(?<address>[^/]{0,%d})/(?<node>.{1,%d})"
               .formatted(MAX_PART, MAX_PART));
 
   static Optional<OwnHost> parse(String text) {
@@ -33,20 +33,14 @@ record OwnHost(String node, String address, boolean drained, Optional<String> cl
                 parts.group("node"),
                 parts.group("address"),
                 parts.group("state").equals("drained"),
-                Optional.ofNullable(parts.group("cluster"))
-                    .map(hex -> new String(HexFormat.of().parseHex(hex), StandardCharsets.UTF_8))))
+                new String(
+                    HexFormat.of().parseHex(parts.group("cluster")), StandardCharsets.UTF_8)))
         : Optional.empty();
   }
 
   String text() {
-    return cluster
-            .map(
-                it ->
-                    "cluster="
-                        + HexFormat.of().formatHex(it.getBytes(StandardCharsets.UTF_8))
-                        + "/")
-            .orElse("")
-        + String.join("/", drained ? "drained" : "active", address, node);
+    String label = HexFormat.of().formatHex(cluster.getBytes(StandardCharsets.UTF_8));
+    return String.join("/", "cluster=" + label, drained ? "drained" : "active", address, node);
   }
 
   /**
@@ -54,11 +48,11 @@ record OwnHost(String node, String address, boolean drained, Optional<String> cl
    * label}.
    */
   void addTo(PoolWorker.Builder worker, ClusterLabel label) {
-    if (cluster.isPresent() && !label.accepts(cluster.get())) {
+    if (!label.accepts(cluster)) {
       throw new HttpProblem(
               409,
               "This daemon belongs to the cluster \"%s\", and doesn't stand in for one of \"%s\". Correct pools.fallback_urls on %s."
-                  .formatted(label.text(), Printable.text(cluster.get()), node))
+                  .formatted(label.text(), Printable.text(cluster), node))
           .ofType("other-cluster");
     }
 

@@ -16,9 +16,8 @@ restart_grace: 0s
 # moves only when its lease has expired. See docs/jobs-reference.md.
 quick_failover: false
 
-# Whether changes of locks, jobs and pools are appended to logs in data_dir. false: each change rewrites the whole file, such as
-# that of all jobs, and strong locks have a smaller size limit. See docs/data.md.
-table_log: false
+# Has no effect: changes of locks, jobs and pools are always appended to logs in data_dir. See docs/data.md.
+table_log: true
 
 # The HTTP server for pages, API and commands. See docs/security.md.
 server:

@@ -133,17 +133,11 @@ class AllFeaturesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "default, ha.elections, false",
-    "default, ha.elections, true",
-    "ha, ha-elections, true"
-  })
-  void allFeaturesRestartWithoutAProblem(String ring, String fileOfPairs, boolean hasLog)
-      throws Exception {
+  @CsvSource({"default, ha.elections", "ha, ha-elections"})
+  void allFeaturesRestartWithoutAProblem(String ring, String fileOfPairs) throws Exception {
     Path targets = Files.writeString(folder.resolve("targets.json"), "[]");
     String[] settings = {
       "rings.%s.register=true".formatted(ring),
-      "table_log=" + hasLog,
       "locks.enabled=true",
       "discover_rings=true",
       "dns.listen_port=" + FreePorts.one(),

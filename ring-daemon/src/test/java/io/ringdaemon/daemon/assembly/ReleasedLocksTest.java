@@ -53,7 +53,8 @@ final class ReleasedLocksTest {
       hosts.ask("POST", begin.formatted("report") + taken, 409);
       hosts.ask("POST", begin.formatted("report") + "&due=1700086400000&next=1700172800000", 200);
 
-      String renewal = "{\"incarnation\": \"k3x9\", \"seen\": %d, \"fallback\": \"active//one\"}";
+      String renewal =
+          "{\"incarnation\": \"k3x9\", \"seen\": %d, \"fallback\": \"cluster=/active//one\"}";
       JsonNode worker =
           hosts.ask(
               "POST",

@@ -30,6 +30,10 @@ class ForgetCommandTest {
             200,
             "{'instances':[{'id':'good','status':'healthy'},{'id':'bad','status':'down'}]}")
         .answer("GET /api/v1/rings/api", 200, "{'instances':[]}")
+        .answer("GET /api/v1/instances/bad/other-rings", 200, "{'rings':[]}")
+        .answer("GET /api/v1/instances/good/other-rings", 200, "{'rings':[]}")
+        .answer("GET /api/v1/instances/nobody/other-rings", 200, "{'rings':[]}")
+        .answer("GET /api/v1/instances/old/other-rings", 200, "{'rings':[]}")
         .answer(GOOD, 200, "{'forgotten':['good']}")
         .answer(BAD, 200, "{'forgotten':['bad']}");
   }

@@ -160,7 +160,7 @@ class ConfigValuesTest {
       auto_forget_discovered: [distributor, 'loki-*']
       auto_forget_dry_run: true
       quick_failover: true
-      table_log: true
+      table_log: false
       pools: {workers_may_create: true, min_lease: 1m, fallback_urls: ['https://a:1'], fallback_skips_min_lease: true}
       on_problem: [{name: d, command: [cat], webhook: "", format: auto, timeout: 4s, retries: 2}]
       jobs:

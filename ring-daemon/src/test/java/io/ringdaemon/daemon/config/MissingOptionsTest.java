@@ -13,8 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 class MissingOptionsTest {
-  private static final String DECIDED =
-      "restart_grace: 0s\nquick_failover: false\ntable_log: false\n";
+  private static final String DECIDED = "restart_grace: 0s\nquick_failover: false\n";
   private static final String ETCD = "{kvstore: {store: etcd, etcd: {endpoints: ['127.0.0.1:1']}}}";
 
   @TempDir Path folder;
@@ -43,7 +42,7 @@ class MissingOptionsTest {
     assertThat(
             named(
                 "rings: {default: {leader_election: {voters: ['127.0.0.1:1', '127.0.0.1:2', '127.0.0.1:3']}}}"))
-        .containsExactly("restart_grace", "quick_failover", "table_log", "locks.strong");
+        .containsExactly("restart_grace", "quick_failover", "locks.strong");
   }
 
   @Test

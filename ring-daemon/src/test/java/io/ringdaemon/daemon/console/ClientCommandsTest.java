@@ -191,7 +191,7 @@ class ClientCommandsTest {
         "GET /api/v1/elections/billing",
         200,
         "{'candidates':[{'id':'a','host':'h','status':'drained','obstacle':'its host is drained'},"
-            + "{'id':'older','host':'h','status':'unready'}]}");
+            + "{'id':'b','host':'h','status':'unready'}]}");
 
     assertThat(ask("leader", "billing"))
         .isEqualTo(
@@ -201,7 +201,7 @@ class ClientCommandsTest {
                 """
                 ring-daemon: The election "billing" has no leader.
                   a on h: its host is drained
-                  older on h: unready
+                  b on h: unready
                 """));
   }
 

@@ -3,7 +3,6 @@ package io.ringdaemon.daemon.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.daemon.local.NettyLoop;
-import io.ringdaemon.daemon.local.RealThreads;
 import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.job.JobEntry;
 import io.ringdaemon.job.JobTable;
@@ -30,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A table with {@code table_log} from one start to the next. It begins with three changes. */
+/** A table with its log, from one start to the next. It begins with three changes. */
 class TableLogFilesTest {
   @TempDir Path folder;
   private final NettyLoop loop = new NettyLoop(Metrics.noop());
@@ -44,7 +43,7 @@ class TableLogFilesTest {
   void writeALog() {
     snapshot = folder.resolve("r.jobs");
     log = folder.resolve("r.jobs.log");
-    start(true);
+    start();
     for (int i = 0; i < 3; i++) {
       change();
     }
@@ -58,11 +57,11 @@ class TableLogFilesTest {
   }
 
   /** Without a stop before it, that is a crash. */
-  private void start(boolean hasLogs) {
+  private void start() {
     if (dir != null) {
       dir.close();
     }
-    dir = DataDir.open(folder, loop, RealThreads.INSTANCE, hasLogs);
+    dir = DataDir.open(folder, loop);
     file = open();
   }
 
@@ -83,7 +82,7 @@ class TableLogFilesTest {
         .join();
   }
 
-  private void assertOlderReleasesReadAll() throws IOException {
+  private void assertFoldedIn() throws IOException {
     assertThat(JobCodec.decodeCopy(Files.readAllBytes(snapshot)))
         .isEqualTo(new Copy<>(table, true));
     assertThat(log).doesNotExist();
@@ -93,17 +92,16 @@ class TableLogFilesTest {
   void aStopFoldsItIn() throws IOException {
     CompletableFuture.runAsync(file::stop, loop).join();
     dir.close();
-    assertOlderReleasesReadAll();
+    assertFoldedIn();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void theStartAfterACrashFoldsItInWithOrWithoutTheOption(boolean hasLogs) throws IOException {
+  @Test
+  void theStartAfterACrashFoldsItIn() throws IOException {
     var modified = Files.getLastModifiedTime(snapshot);
-    start(hasLogs);
+    start();
 
     assertThat(file.atStart()).contains(new Copy<>(table, true));
-    assertOlderReleasesReadAll();
+    assertFoldedIn();
     assertThat(Files.getLastModifiedTime(snapshot)).isEqualTo(modified);
   }
 
@@ -111,7 +109,7 @@ class TableLogFilesTest {
   void anotherReaderLeavesALogThatIsInUse() {
     assertThat(open().atStart()).contains(new Copy<>(table, true));
     change();
-    start(true);
+    start();
     assertThat(file.atStart()).contains(new Copy<>(table, true));
   }
 
@@ -137,7 +135,7 @@ class TableLogFilesTest {
     }
     change();
 
-    assertOlderReleasesReadAll();
+    assertFoldedIn();
   }
 
   @Test
@@ -155,7 +153,7 @@ class TableLogFilesTest {
                 .join();
     Files.write(log, new byte[0]);
     changeOther.run();
-    assertOlderReleasesReadAll();
+    assertFoldedIn();
 
     CompletableFuture.runAsync(file::stop, loop).join();
     dir.delete(snapshot).toCompletableFuture().join();
@@ -177,7 +175,7 @@ class TableLogFilesTest {
         Files.write(log, whole);
       }
     }
-    start(true);
+    start();
 
     assertThat(file.atStart()).isEmpty();
     assertThat(file.hasDamagedCopy()).isTrue();

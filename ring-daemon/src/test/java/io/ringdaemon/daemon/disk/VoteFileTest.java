@@ -47,7 +47,7 @@ class VoteFileTest {
   }
 
   @Test
-  void theStampAndTheConfiguredListFollowWhatOlderDaemonsRead() throws IOException {
+  void theStampAndTheConfiguredListFollowTheVoters() throws IOException {
     try (DataDir dir = DataDir.open(folder, loop)) {
       VoteFile file = new VoteFile(dir, "r.vote");
       var voters = new VoterList(List.of("b:1"));
@@ -70,7 +70,7 @@ class VoteFileTest {
   }
 
   @Test
-  void anOlderDaemonRefusesALongerGrant() throws IOException {
+  void aLongerGrantComesFirst() throws IOException {
     try (DataDir dir = DataDir.open(folder, loop)) {
       VoteFile file = new VoteFile(dir, "r.vote");
       var saved =
@@ -79,7 +79,6 @@ class VoteFileTest {
       file.save(saved).toCompletableFuture().join();
       assertThat(file.load().toCompletableFuture().join()).contains(saved);
       assertThat(folder.resolve("r.vote"))
-          .as("older daemons accept only a line that begins with the epoch")
           .content()
           .startsWith("grant=8000ms epoch=7 holder=a@5 voters=b:1 crc32c=");
     }

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.internal.MeshState;
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceDesc.Origin;
 import io.ringdaemon.model.InstanceState;
@@ -27,7 +28,11 @@ class RunningDaemonsTest {
       InstanceDesc.of("instance", "127.0.0.1:1", "")
           .withState(InstanceState.ACTIVE)
           .withVersions(
-              Map.of(InstanceDesc.RING_DAEMON, 1L, MeshState.COMPONENT, MeshState.CUT_OFF))
+              Map.of(
+                  InstanceDesc.RING_DAEMON,
+                  ProtocolLevel.latest().number(),
+                  MeshState.COMPONENT,
+                  MeshState.CUT_OFF))
           .withOrigin(new Origin(NODE, ""));
   private long now;
 
@@ -78,7 +83,7 @@ class RunningDaemonsTest {
 
   @Test
   void otherProgramsAndDaemonsWithoutTheOptionDoNotCount() {
-    entry = entry.withVersions(Map.of(InstanceDesc.RING_DAEMON, 1L));
+    entry = entry.withVersions(Map.of(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number()));
     assertThat(update()).isEmpty();
     entry = entry.withOrigin(Origin.UNKNOWN).withVersions(Map.of());
     assertThat(update()).isEmpty();

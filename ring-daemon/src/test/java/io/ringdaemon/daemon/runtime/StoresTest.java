@@ -6,18 +6,14 @@ import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.ShorthandFlags;
-import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.metrics.Metrics;
-import io.ringdaemon.node.Liveness;
 import io.ringdaemon.store.RealClient;
 import io.ringdaemon.store.RealServer;
 import io.ringdaemon.store.TestCertificate;
 import io.ringdaemon.store.consul.ConsulServer;
 import io.ringdaemon.store.etcd.EtcdServer;
-import io.ringdaemon.table.internal.FencedStore;
-import io.ringdaemon.table.internal.Recovery;
-import io.ringdaemon.table.internal.ValueStore;
+import io.ringdaemon.table.TableStore;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.Finding;
 import java.nio.file.Files;
@@ -79,14 +75,12 @@ class StoresTest {
     return stores.credentials().findings().stream().map(Finding::what).toList();
   }
 
-  /** A wrapper around any of these would compile, and lose a safeguard. */
+  /** A wrapper around the store would compile, and lose its limits. */
   @Test
-  void tablesGetAllSafeguards() {
+  void tablesKnowTheLimitsOfTheirStore() {
     RingStore ring = open("consul", "127.0.0.1:" + FreePorts.one());
 
-    assertThat(ring.store()).isInstanceOf(ValueStore.class);
-    assertThat(ring.fenced(ring.lock("a"), Liveness.unknown())).isInstanceOf(FencedStore.class);
-    assertThat(TableFile.class).isAssignableTo(Recovery.class);
+    assertThat(((TableStore.Values) ring.tables()).limits()).isSameAs(ring.store());
   }
 
   @Tag("slow")

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringdaemon.client.Candidate;
 import io.ringdaemon.client.LeaderTask;
-import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.Views;
 import io.ringdaemon.web.http.Accounts;
@@ -165,8 +164,5 @@ class ElectionsTest {
                     .start(UNTIL_INTERRUPTED)
                     .await())
         .hasMessageContaining("from 5s to 10m");
-    site = new Site(new FakeService());
-    assertThatThrownBy(() -> candidate("billing", "x").start(UNTIL_INTERRUPTED).await())
-        .hasMessageContaining("knows no elections. Upgrade it");
   }
 }

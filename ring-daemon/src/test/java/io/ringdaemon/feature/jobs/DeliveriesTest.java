@@ -7,9 +7,13 @@ import io.ringdaemon.daemon.config.HookConfig;
 import io.ringdaemon.daemon.config.JobsConfig;
 import io.ringdaemon.daemon.hooks.EventHooks;
 import io.ringdaemon.job.JobMember;
+import io.ringdaemon.job.JobTable;
 import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.member.RingMember;
+import io.ringdaemon.table.NoDisk;
+import io.ringdaemon.table.TableStore;
+import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Feature;
@@ -78,7 +82,13 @@ class DeliveriesTest implements EventHooks {
     }
     node.enter(
         () -> {
-          var member = new JobMember(node.world(), store, LoneMember.NODE, ring, null);
+          var member =
+              new JobMember(
+                  node.world(),
+                  new TableStore.Values(store, ValueStore.IN_MEMORY),
+                  LoneMember.NODE,
+                  ring,
+                  new NoDisk<>(JobTable.EMPTY));
           var config = new JobsConfig(List.of(CHAT, LOG), List.of(), List.of(CHAT));
           jobs = JobsTest.feature(node.world(), store, ring, member, config, this);
         });

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringdaemon.LoneMember;
 import io.ringdaemon.gossip.wire.SnappyBlock;
 import io.ringdaemon.job.JobMember;
+import io.ringdaemon.job.JobTable;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRequest;
@@ -14,6 +15,8 @@ import io.ringdaemon.proto.JobResult.Decision;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.store.MemoryBackend;
 import io.ringdaemon.store.RemoteKvStore;
+import io.ringdaemon.table.NoDisk;
+import io.ringdaemon.table.TableStore;
 import io.ringdaemon.table.internal.Seal;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.time.World;
@@ -43,7 +46,12 @@ class FullStoreTest {
           var store =
               new RemoteKvStore(world, backend, RemoteKvStore.Settings.DEFAULTS, Metrics.noop());
           member =
-              new JobMember(world, store, LoneMember.NODE, LoneMember.start(world, store), null);
+              new JobMember(
+                  world,
+                  new TableStore.Values(store, store),
+                  LoneMember.NODE,
+                  LoneMember.start(world, store),
+                  new NoDisk<>(JobTable.EMPTY));
         });
     time.runFor(Duration.ofSeconds(30));
   }

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.LoneMember;
 import io.ringdaemon.job.JobMember;
+import io.ringdaemon.job.JobTable;
 import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.table.NoDisk;
+import io.ringdaemon.table.TableStore;
+import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.FakeService;
@@ -43,7 +47,13 @@ class JobApiTest {
     World world = node.world();
     KvStore store = new InMemoryKvStore(world);
     ring = LoneMember.start(world, store);
-    member = new JobMember(world, store, LoneMember.NODE, ring, null);
+    member =
+        new JobMember(
+            world,
+            new TableStore.Values(store, ValueStore.IN_MEMORY),
+            LoneMember.NODE,
+            ring,
+            new NoDisk<>(JobTable.EMPTY));
     jobs = JobsTest.feature(world, store, ring, member);
     site = new Site(new FakeService().with(jobs));
   }
@@ -158,7 +168,7 @@ class JobApiTest {
   }
 
   @Test
-  void aLeaseIsStoredSoThatOlderLeadersWaitForItAndTheStopTime() {
+  void theStoredStopTimeIncludesTheLease() {
     node.enter(this::start);
     time.runFor(Duration.ofSeconds(30));
     assertThat(post("begin?holder=h&lease=4s").join().status()).isEqualTo(400);

@@ -45,7 +45,7 @@ class RegisterCommandTest {
   @CsvSource({
     "400, bad-request, 2, ring-daemon: No.",
     "403, forbidden, 1, ring-daemon: No.",
-    "404, not-found, 1, doesn't know registrations. Upgrade it.",
+    "404, not-found, 1, ring-daemon: No.",
     "503, too-many-registrations, 1, ring-daemon: No."
   })
   void aRefusalThatWillNotPassEndsItAtOnce(int status, String type, int code, String message) {

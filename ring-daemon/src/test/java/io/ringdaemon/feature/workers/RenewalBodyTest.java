@@ -8,7 +8,6 @@ import io.ringdaemon.feature.pools.PoolWorkers;
 import io.ringdaemon.gossip.mesh.peers.ClusterLabel;
 import io.ringdaemon.proto.PoolRenewal;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,7 +61,7 @@ class RenewalBodyTest {
 
   @Test
   void throughAStandInAWorkerKeepsItsOwnHost() {
-    String host = new OwnHost("rack/7", "[fd00::5]:80", true, Optional.of("production")).text();
+    String host = new OwnHost("rack/7", "[fd00::5]:80", true, "production").text();
 
     PoolRenewal renewal = read(new PoolWorkers(), "'port': 80, 'fallback': '" + host + "'");
 
@@ -85,14 +84,13 @@ class RenewalBodyTest {
   @ParameterizedTest
   @CsvSource({
     "production, true, true",
-    ", true, true",
     "staging/ü, false, true",
     "staging/ü, true, false",
     "'', true, false"
   })
   void aStandInRefusesOnlyALabelThatDiffersWhileLabelsAreVerified(
       String theirs, boolean verified, boolean accepted) {
-    String host = new OwnHost("one", "", false, Optional.ofNullable(theirs)).text();
+    String host = new OwnHost("one", "", false, theirs).text();
     String body = "{\"incarnation\": \"i\", \"fallback\": \"" + host + "\"}";
     Supplier<PoolRenewal> renewal =
         () ->

@@ -88,7 +88,6 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private final TrustedClock clocks;
   private final GossipConfig config;
   private final MessageCodec codec;
-  private final List<String> codecIds;
   private final DskitCodec dskit;
   private final Replica replica;
   private final MeshLiveness liveness;
@@ -157,7 +156,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
 
     this.config = config;
     this.codec = new MessageCodec(codecs);
-    this.codecIds = codecs.stream().<String>map(Codec::id).toList();
+
     this.dskit = new DskitCodec(codecs, config.leftIngestersTimeout());
     this.liveness = new MeshLiveness(world, mesh, clocks, restarts);
     this.replica =
@@ -530,9 +529,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       deliver(from, direct);
     }
     if (message instanceof Message.Summary summary) {
-      if (!summary.answer()) {
-        routing.knowsAllCodecs(from, summary.codecs().containsAll(codecIds));
-      }
+
       liveness.onReport(summary.gone()).forEach(this::livenessChanged);
     }
     if (todo.isEmpty()) {

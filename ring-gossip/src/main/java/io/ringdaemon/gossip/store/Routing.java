@@ -1,6 +1,5 @@
 package io.ringdaemon.gossip.store;
 
-import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.store.GossipConfig.ZoneRouting;
@@ -8,11 +7,9 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.World;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -22,9 +19,6 @@ import java.util.TreeMap;
  * {@link #BRIDGES} reachable nodes with the lowest names in each zone, and nodes configured as
  * bridges. Each node computes this itself, so no zone is without a bridge. Peers without a zone
  * belong to every zone.
- *
- * <p>Older daemons don't pass on values whose codec they lack. So during an upgrade each round
- * includes a peer that has all codecs, and such peers are asked more often to compare values.
  *
  * <p>Confined to the loop.
  */
@@ -51,8 +45,6 @@ final class Routing {
   private List<NodeLife> zonePeers = List.of();
   private List<NodeLife> remoteBridges = List.of();
   private Map<NodeLife, String> zones = Map.of();
-  private final Map<NodeLife, Boolean> knowsAllCodecs = BoundedMap.lru(Mesh.MAX_MEMBERS);
-  private List<NodeLife> upgraded = List.of(); // those of zonePeers; empty unless one is older
   private boolean outdated = true;
   private Optional<NodeLife> comparedWith = Optional.empty();
   private long comparisons;
@@ -67,11 +59,6 @@ final class Routing {
   /** Peers or their zones may have changed. */
   void changed() {
     outdated = true;
-  }
-
-  /** Notes what a peer has said about the kinds of values that it can read. */
-  void knowsAllCodecs(NodeLife peer, boolean all) {
-    outdated |= !Objects.equals(knowsAllCodecs.put(peer, all), all);
   }
 
   private void refresh() {
@@ -98,10 +85,6 @@ final class Routing {
       remoteBridges =
           bridge ? bridges.values().stream().flatMap(Collection::stream).toList() : List.of();
     }
-    upgraded =
-        zonePeers.stream().allMatch(peer -> knowsAllCodecs.getOrDefault(peer, true))
-            ? List.of()
-            : zonePeers.stream().filter(peer -> knowsAllCodecs.getOrDefault(peer, false)).toList();
   }
 
   private Map<String, List<NodeLife>> bridges() {
@@ -157,9 +140,7 @@ final class Routing {
       chosen.addAll(randomPeers(remoteBridges, 1));
     }
     chosen.addAll(randomPeers(zonePeers, fanout - chosen.size()));
-    if (Collections.disjoint(chosen, upgraded)) {
-      chosen.addAll(0, randomPeers(upgraded, 1));
-    }
+
     return chosen;
   }
 
@@ -168,9 +149,9 @@ final class Routing {
     refresh();
     boolean inOtherZone =
         zonePeers.isEmpty() || (!remoteBridges.isEmpty() && world.chance().nextBoolean());
-    List<NodeLife> inZone =
-        !upgraded.isEmpty() && world.chance().nextBoolean() ? upgraded : zonePeers;
-    return randomPeers(ringDaemons(inOtherZone ? remoteBridges : inZone), 1).stream().findFirst();
+
+    return randomPeers(ringDaemons(inOtherZone ? remoteBridges : zonePeers), 1).stream()
+        .findFirst();
   }
 
   /** The peer for the next of the comparisons that follow a change. */

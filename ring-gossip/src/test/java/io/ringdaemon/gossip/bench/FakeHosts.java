@@ -259,10 +259,7 @@ public final class FakeHosts {
     }
   }
 
-  /**
-   * Each host pings a random peer, as older releases do, and after a change compares four times
-   * with one. One is hit.
-   */
+  /** Each host pings a random peer, and after a change compares four times with one. One is hit. */
   private void everyPingInterval() {
     liveDaemons()
         .forEach(

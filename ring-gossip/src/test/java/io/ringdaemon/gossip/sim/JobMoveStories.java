@@ -34,7 +34,7 @@ final class JobMoveStories {
   static final List<Scenario> ALL =
       List.of(
           scenario("jobs-move-and-fold", JobMoveStories::moveAndFold),
-          scenario("jobs-move-beside-an-older-daemon", JobMoveStories::olderDaemon),
+          scenario("jobs-move-beside-a-daemon-without-gossip", JobMoveStories::withoutGossip),
           scenario("jobs-move-and-are-restored", JobMoveStories::restored),
           scenario("jobs-are-restored-and-services-wait", JobMoveStories::servicesWait),
           scenario("jobs-stay-while-a-host-reboots", JobMoveStories::hostReboots),
@@ -57,7 +57,7 @@ final class JobMoveStories {
     return new Scenario(name, 3, (sim, count) -> story.accept(new JobMoveStories(sim, count)));
   }
 
-  /** Begins with older daemons, and more jobs than two transactions take. */
+  /** Begins with daemons that know only the value, and more jobs than two transactions take. */
   private JobMoveStories(Simulation sim, int count) {
     this.sim = sim;
     this.store = new SimStore(sim.time());
@@ -105,22 +105,22 @@ final class JobMoveStories {
   }
 
   /** It returns before, during or after the move, and may have the lowest token. */
-  private void olderDaemon() {
-    String older = anyHost();
-    List<String> others = StoreStories.others(hosts.size(), older);
-    sim.node(older).leave();
+  private void withoutGossip() {
+    String lone = anyHost();
+    List<String> others = StoreStories.others(hosts.size(), lone);
+    sim.node(lone).leave();
     sim.withJobEntries.addAll(others);
     sim.withOnlyValues.removeAll(others);
     others.forEach(this::restart);
-    store.delay = node -> Duration.ofMillis(node.equals(older) ? 2 : 100);
+    store.delay = node -> Duration.ofMillis(node.equals(lone) ? 2 : 100);
     sim.runUntil(MINUTE, "the copy begins", () -> store.transactions > 0);
     sim.runFor(Duration.ofMillis(sim.chance().nextInt(1_000)));
-    service.start(older);
+    service.start(lone);
     for (int i = 0; i < 20; i++) {
       String job = "late-" + i;
       hosts.forEach(host -> askForTurn(host, job));
       // Unlike a turn, a pause waits for no other host, so it meets the copy.
-      repeat(older, request(Verb.PAUSE, "job-" + i).build(), new CompletableFuture<>());
+      repeat(lone, request(Verb.PAUSE, "job-" + i).build(), new CompletableFuture<>());
       sim.runFor(Duration.ofMillis(100));
     }
     store.delay = node -> Duration.ofMillis(2);
@@ -128,13 +128,13 @@ final class JobMoveStories {
     restart(StoreStories.leader(sim));
     sim.runFor(MINUTE);
     if (isSealed()) {
-      assertThat(sim.leading()).hasSize(1).doesNotContain(older);
-      assertThat(sim.node(others.get(0)).jobs().leftOut()).containsExactly(older);
+      assertThat(sim.leading()).hasSize(1).doesNotContain(lone);
+      assertThat(sim.node(others.get(0)).jobs().leftOut()).containsExactly(lone);
     }
     assertThat(service.host()).isPresent();
     upgrade();
     check(true);
-    assertThat(sim.node(older).jobs().table().jobs()).filteredOn(Job::getPaused).hasSize(20);
+    assertThat(sim.node(lone).jobs().table().jobs()).filteredOn(Job::getPaused).hasSize(20);
   }
 
   /**
@@ -245,14 +245,14 @@ final class JobMoveStories {
 
   /** The last host without the option leaves the ring. */
   private void hostReboots() {
-    String older = anyHost();
-    List<String> others = StoreStories.others(hosts.size(), older);
+    String lone = anyHost();
+    List<String> others = StoreStories.others(hosts.size(), lone);
     sim.withJobEntries.addAll(others);
     sim.withOnlyValues.removeAll(others);
     others.forEach(this::restart);
     sim.runFor(MINUTE);
 
-    sim.node(older).leave();
+    sim.node(lone).leave();
 
     sim.runFor(Duration.ofMinutes(9));
     assertThat(isSealed()).isFalse();

@@ -11,7 +11,6 @@ import io.ringdaemon.token.Tokens;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /** Processes that register, crash, move and claim one id. */
 final class RegistrationStories {
@@ -22,7 +21,6 @@ final class RegistrationStories {
           new Scenario("process-moves-during-split", 3, RegistrationStories::movesDuringSplit),
           new Scenario("processes-and-restarts", 3, RegistrationStories::restarts),
           new Scenario("processes-of-a-lost-host", 3, RegistrationStories::lostHost),
-          new Scenario("processes-among-older-daemons", 12, RegistrationStories::amongOlder),
           new Scenario("process-chaos", 4, RegistrationStories::chaos));
 
   private static final Duration SOON = Duration.ofSeconds(15);
@@ -46,11 +44,9 @@ final class RegistrationStories {
     return processes.stream().map(one -> one + "@" + one.host()).sorted().toList();
   }
 
-  /** Whether all nodes that know such rings give keys to exactly these processes. */
+  /** Whether all nodes give keys to exactly these processes. */
   private static boolean allSee(Simulation sim, List<SimProcess> processes) {
-    return sim.running().stream()
-        .filter(node -> !sim.older.contains(node.name()))
-        .allMatch(node -> serving(node).equals(named(processes)));
+    return sim.running().stream().allMatch(node -> serving(node).equals(named(processes)));
   }
 
   private static List<SimProcess> onEach(Simulation sim, List<String> hosts) {
@@ -194,29 +190,6 @@ final class RegistrationStories {
     assertThat(sim.running()).allMatch(node -> instances(node).size() == count);
     sim.runFor(Duration.ofSeconds(90));
     assertThat(sim.running()).allMatch(node -> instances(node).size() == count - 1);
-  }
-
-  /** Older daemons pass nothing on, and still changes arrive as fast. */
-  private static void amongOlder(Simulation sim, int count) {
-    List<String> names = Scenarios.shuffled(sim, Simulation.names(count));
-    sim.older = Set.copyOf(names.subList(3, count));
-    Scenarios.settledCluster(sim, count);
-    sim.runFor(Duration.ofMinutes(1));
-    List<SimProcess> all = onEach(sim, names.subList(0, 3));
-
-    while (!all.isEmpty()) {
-      all.remove(0).kill();
-      sim.runUntil(Duration.ofSeconds(3), "its keys move", () -> allSee(sim, all));
-    }
-    assertThat(sim.older)
-        .allMatch(
-            name ->
-                sim.node(name)
-                    .store()
-                    .get(ApplicationRingCodec.key(SimProcess.RING))
-                    .entries()
-                    .isEmpty());
-    sim.endsWell();
   }
 
   /** Whatever happens, each id ends with one process, and then nobody writes any more. */

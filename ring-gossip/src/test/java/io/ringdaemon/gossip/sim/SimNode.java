@@ -12,10 +12,7 @@ import io.ringdaemon.internal.MeshState;
 import io.ringdaemon.internal.StoreOption;
 import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.job.JobMember;
-import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.Key;
-import io.ringdaemon.kv.KvStore;
-import io.ringdaemon.kv.Quota;
 import io.ringdaemon.lifecycle.Lifecycler;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
 import io.ringdaemon.lifecycle.Phase;
@@ -24,6 +21,7 @@ import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.LockView;
+import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.lock.internal.StrongTable;
 import io.ringdaemon.member.ApplicationRing;
 import io.ringdaemon.member.PartitionMember;
@@ -40,6 +38,7 @@ import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.table.SimStore;
+import io.ringdaemon.table.TableStore;
 import io.ringdaemon.table.internal.FencedStore;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.token.Tokens;
@@ -97,7 +96,7 @@ public final class SimNode {
   private final Gauges gauges = new Gauges();
   private final GossipKvStore store;
   private final Optional<SimStore.Client> client;
-  private final KvStore tableStore;
+  private final TableStore tableStore;
   private final boolean knowsOnlyValues;
   private final long diedWithEpoch;
   private final Optional<Tokens> diedWithTokens;
@@ -130,23 +129,28 @@ public final class SimNode {
             loop.world(),
             mesh,
             sim.config().gossip(),
-            Stream.<Codec<?>>of(
-                    sim.codec(),
-                    LeaderRecordCodec.INSTANCE,
-                    PartitionRingCodec.INSTANCE,
-                    LockTableCodec.INSTANCE,
-                    JobCodec.INSTANCE,
-                    PoolCodec.INSTANCE,
-                    ApplicationRingCodec.INSTANCE)
-                .filter(codec -> codec.quota() == Quota.CLUSTER || !sim.older.contains(name))
-                .toList(),
+            List.of(
+                sim.codec(),
+                LeaderRecordCodec.INSTANCE,
+                PartitionRingCodec.INSTANCE,
+                LockTableCodec.INSTANCE,
+                JobCodec.INSTANCE,
+                PoolCodec.INSTANCE,
+                ApplicationRingCodec.INSTANCE),
             gauges,
             disk.clockStore());
     client = Optional.ofNullable(sim.store).map(it -> it.connect(name, loop));
     tableStore =
         client
-            .<KvStore>map(it -> new FencedStore(loop, it, store.liveness(), it.values()))
-            .orElse(store);
+            .<TableStore>map(
+                it ->
+                    new TableStore.Fenced(
+                        new FencedStore(loop, it, store.liveness(), it.values()), store.courier()))
+            .orElseGet(this::gossiped);
+  }
+
+  private TableStore gossiped() {
+    return new TableStore.Gossiped(store, store.courier());
   }
 
   void begin() {
@@ -308,9 +312,14 @@ public final class SimNode {
 
   LockMember locks(Optional<StrongTable<LockTable>> strong, Consumer<LockView.Step> listener) {
     return new LockMember(
-        LockContext.of(
-                store.world(), store, LOCKS, new NodeLife(name, life()), store.courier(), 16 << 20)
-            .withStrong(strong),
+        new LockContext(
+            store.world(),
+            gossiped(),
+            LOCKS,
+            new NodeLife(name, life()),
+            16 << 20,
+            SavedLocks.NONE,
+            strong),
         member,
         gauges,
         listener);
@@ -324,13 +333,17 @@ public final class SimNode {
               jobs =
                   new JobMember(
                       store.world(),
-                      knowsOnlyValues ? client.orElseThrow().values() : tableStore,
+                      knowsOnlyValues ? values() : tableStore,
                       mesh.self().id(),
                       member,
-                      knowsOnlyValues ? null : store.courier(),
                       disk.jobDisk()));
     }
     return jobs;
+  }
+
+  private TableStore values() {
+    var values = client.orElseThrow().values();
+    return new TableStore.Values(values, values);
   }
 
   /** Takes part in the ring's pools. */
@@ -345,13 +358,7 @@ public final class SimNode {
               pools.put(
                   kind,
                   new PoolMember(
-                      kind,
-                      store.world(),
-                      tableStore,
-                      mesh.self().id(),
-                      member,
-                      store.courier(),
-                      disk::poolDisk)));
+                      kind, store.world(), tableStore, mesh.self().id(), member, disk::poolDisk)));
     }
     return pools.get(kind);
   }

@@ -73,9 +73,6 @@ public final class Simulation {
 
   Set<String> witnesses = Set.of();
 
-  /** Nodes that don't know rings of applications. */
-  Set<String> older = Set.of();
-
   int patience = 1;
 
   Duration restartGrace = Duration.ZERO;

@@ -13,11 +13,13 @@ import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.Operation;
+import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobResult.Decision;
 import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.table.TableStore;
 import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
 import java.util.HashMap;
@@ -95,13 +97,15 @@ final class TableStories {
                 locks.put(
                     name,
                     new LockMember(
-                        LockContext.of(
+                        new LockContext(
                             world,
-                            new InMemoryKvStore(world),
+                            new TableStore.Gossiped(
+                                new InMemoryKvStore(world), node.store().courier()),
                             new Key<>("locks", LockTableCodec.INSTANCE),
                             new NodeLife(name, node.life()),
-                            node.store().courier(),
-                            1 << 20),
+                            1 << 20,
+                            SavedLocks.NONE,
+                            Optional.empty()),
                         node.member(),
                         node.gauges(),
                         step -> {})));

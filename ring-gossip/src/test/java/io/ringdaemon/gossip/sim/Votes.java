@@ -218,7 +218,7 @@ final class Votes {
       if (!race) {
         Set<String> restarting = Set.copyOf(sim.voters);
         assertThat(node.member().majority().orElseThrow().departure(restarting).warnings())
-            .as("the ring shows what older voters don't say")
+            .as("the ring shows it too")
             .anyMatch(it -> it.contains("Leave it on"));
       }
     }

@@ -134,7 +134,7 @@ final class VotesAlone {
   private final class Node implements Courier {
     private final VirtualTime.Node loop = sim.time().node();
     private final Loop drifting = new DriftingLoop(loop, chance.nextDouble(0.995, 1.005));
-    private final boolean older = chance.nextInt(4) == 0;
+    private final boolean confirmsWholeLeases = chance.nextInt(4) == 0;
     private final NodeLife id;
     private final Vote vote;
     private final Map<String, Receiver> receivers = new HashMap<>(); // by topic
@@ -170,15 +170,15 @@ final class VotesAlone {
 
     private void checkLeases() {
       if (holdsVotes()) {
-        leaseStarts.onLeading(vote, older ? Duration.ZERO : vote.leaseCut(), loop.nanoTime());
+        leaseStarts.onLeading(
+            vote, confirmsWholeLeases ? Duration.ZERO : vote.leaseCut(), loop.nanoTime());
       }
     }
 
-    private static byte[] asOlderRelease(byte[] bytes) {
+    /** As 0.11.0 asks just after it has become a candidate. */
+    private static byte[] withoutCuts(byte[] bytes) {
       var message = ProtobufLimit.parse(bytes, VoteMessage.getDefaultInstance()).toBuilder();
-      if (message.hasAnswer()) {
-        message.getAnswerBuilder().clearLeaseAgeMillis();
-      } else {
+      if (message.hasRequest()) {
         message.getRequestBuilder().clearCutsLeases();
       }
       return message.build().toByteArray();
@@ -189,7 +189,7 @@ final class VotesAlone {
       if (unreachable.contains(to)) {
         return;
       }
-      byte[] message = older ? asOlderRelease(sent) : sent;
+      byte[] message = confirmsWholeLeases ? withoutCuts(sent) : sent;
       int fate = to.equals(id) ? 19 : chance.nextInt(20);
       if (fate >= 4) {
         deliver(to, topic, message, 300);

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /**
  * Names the instances whose configuration differs from that of most others. Hosts may differ on
  * purpose, so this is only a notice, unless an alert about a job could be lost, or only some
- * gossip. Older daemons publish no fingerprints, and are left out like those that are down.
+ * gossip. Other programs publish no fingerprints, and are left out like instances that are down.
  */
 final class Differences {
   private final List<Instance> compared;
@@ -84,7 +84,6 @@ final class Differences {
     }
   }
 
-  /** Older daemons count too, because they can lead without knowing the option. */
   private void meshOption(Ring ring) {
     List<Instance> daemons =
         ring.instances().stream()

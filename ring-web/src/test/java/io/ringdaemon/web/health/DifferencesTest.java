@@ -3,6 +3,7 @@ package io.ringdaemon.web.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.internal.MeshState;
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
@@ -65,8 +66,9 @@ class DifferencesTest {
 
   @Test
   void hostsThatLackJoinThroughStoreAreAWarningIfOthersHaveIt() {
-    Map<Long, Long> with = Map.of(InstanceDesc.RING_DAEMON, 1L, MeshState.COMPONENT, 1L);
-    Map<Long, Long> without = Map.of(InstanceDesc.RING_DAEMON, 1L);
+    Map<Long, Long> with =
+        Map.of(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number(), MeshState.COMPONENT, 1L);
+    Map<Long, Long> without = Map.of(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number());
     assertThat(found(host("a", "healthy", with), host("b", "healthy", without)))
         .containsExactly(
             "WARNING Other hosts have memberlist.join_through_store, but it is missing on b.");
@@ -79,7 +81,7 @@ class DifferencesTest {
     assertThat(
             found(
                 host("a", "healthy", Map.of(InstanceDesc.JOB_HOOKS, ON_FAILURE)),
-                host("older", "healthy", Map.of(InstanceDesc.RINGS, 0L)),
+                host("program", "healthy", Map.of(InstanceDesc.RINGS, 0L)),
                 host("down", "dead", Map.of(InstanceDesc.RINGS, 3L)),
                 host("follower", "healthy", Map.of(InstanceDesc.LEADER_POLICY, 0L))))
         .isEmpty();

@@ -2,6 +2,7 @@ package io.ringdaemon.web.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
@@ -46,7 +47,12 @@ final class LayoutTest {
 
   /** With replication factor 3 and no zones. */
   private static List<Instance> daemons(List<Instance> instances) {
-    Map<Long, Long> versions = Map.of(InstanceDesc.RING_DAEMON, 2L, InstanceDesc.REPLICATION, 6L);
+    Map<Long, Long> versions =
+        Map.of(
+            InstanceDesc.RING_DAEMON,
+            ProtocolLevel.latest().number(),
+            InstanceDesc.REPLICATION,
+            6L);
     return instances.stream().map(one -> with(one, desc -> desc.withVersions(versions))).toList();
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.election.Policy;
 import io.ringdaemon.internal.Build;
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
@@ -53,7 +54,7 @@ final class FirstUseTest {
             one.withVersions(
                 Map.of(
                     InstanceDesc.RING_DAEMON,
-                    1L,
+                    ProtocolLevel.latest().number(),
                     InstanceDesc.REPLICATION,
                     6L,
                     InstanceDesc.LEADER_POLICY,

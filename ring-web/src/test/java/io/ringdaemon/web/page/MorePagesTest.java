@@ -3,6 +3,7 @@ package io.ringdaemon.web.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.internal.Build;
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.FakeService;
@@ -116,7 +117,7 @@ final class MorePagesTest {
   void instanceShowsItsRangesAndWhatItSaysOfItself() {
     assertThat(site.page("/ring?instance=b").body())
         .contains("Registered</dt><dd><bdi>2026-11-21 06:00:00 UTC (3 h ago)")
-        .contains("Protocol version</dt><dd><bdi>1<")
+        .contains("Protocol version</dt><dd><bdi>%d<".formatted(ProtocolLevel.latest().number()))
         .contains("1 range<")
         .contains("1,000,000,000")
         .contains("1,999,999,999")

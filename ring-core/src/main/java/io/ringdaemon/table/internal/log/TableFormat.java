@@ -69,11 +69,6 @@ public record TableFormat<V extends EntryMap<?, V>>(
   }
 
   @Override
-  public Content<V> asBlank(Content<V> content) {
-    return new Content<>(new Copy<>(content.copy.table(), false), content.head);
-  }
-
-  @Override
   public LogRecord.Builder record(Content<V> before, Content<V> next) {
     LogRecord.Builder record =
         LogRecord.newBuilder()

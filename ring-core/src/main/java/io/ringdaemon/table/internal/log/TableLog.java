@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The state is unknown at the start, and after a failure that leaves open whether the snapshot
- * names a log. Without the option {@code table_log} it never goes beyond plain.
+ * names a log.
  *
  * <p><b>Guarantees:</b> after a power loss, {@link #read} returns the last write that has returned,
  * or a later one. A log is only replaced or deleted while no snapshot can name it, and nothing is
@@ -49,9 +49,6 @@ public final class TableLog<V> {
     /** Gets a whole file, with the fields in front of the value. */
     V decode(byte[] file);
 
-    /** What a snapshot beside a log has. An older release ignores the log, and must not vouch. */
-    V asBlank(V value);
-
     LogRecord.Builder record(V before, V next);
 
     V replay(V before, LogRecord record);
@@ -60,7 +57,7 @@ public final class TableLog<V> {
   /**
    * What the files had.
    *
-   * @param hasLog whether older releases would miss a part of it
+   * @param hasLog whether a log had a part of it
    * @param isTorn whether an unreadable last record was dropped
    */
   public record Saved<V>(V value, FileHeader header, boolean hasLog, boolean isTorn) {}
@@ -163,12 +160,11 @@ public final class TableLog<V> {
   }
 
   private int begin(V value, FileHeader header) throws IOException {
-    V blank = format.asBlank(value);
-    List<byte[]> content = format.encode(blank);
+    List<byte[]> content = format.encode(value);
     int length = FileParts.length(content);
     int size = (int) Math.max(minSize, Math.min(MAX_SIZE, (long) GROWTH * length));
     LogFile file = new LogFile(ids.getAsLong(), size);
-    byte[] first = file.record(0, record(blank, value, header));
+    byte[] first = file.record(0, record(value, value, header));
     byte[] name = SavedLog.newBuilder().setId(file.id()).setSize(size).build().toByteArray();
     try {
       files.createLog(first, size);
@@ -185,7 +181,7 @@ public final class TableLog<V> {
     return length;
   }
 
-  /** Saves the value in a form that every release reads. Returns its number of bytes. */
+  /** Saves the value in one file, without a log. Returns its number of bytes. */
   public int snapshot(V value, FileHeader header) throws IOException {
     boolean mayHaveLog = !isPlain;
     log = null;

@@ -19,11 +19,6 @@ public record WholeFormat<V>(Function<V, byte[]> encoder, Function<byte[], V> de
   }
 
   @Override
-  public V asBlank(V value) {
-    return value;
-  }
-
-  @Override
   public LogRecord.Builder record(V before, V next) {
     return LogRecord.newBuilder().setDelta(ByteString.copyFrom(encoder.apply(next)));
   }

@@ -116,14 +116,14 @@ class TableLogTest {
       large.append(Content.of(pieces), new FileHeader(1, 7));
       byte[] file = files.readSnapshot().orElseThrow();
       assertThat(large.read(file).value()).isEqualTo(Content.of(pieces));
-      assertThat(PoolCodec.decodeCopy(file)).isEqualTo(new Copy<>(pieces, !hasLog));
+      assertThat(PoolCodec.decodeCopy(file)).isEqualTo(new Copy<>(pieces, true));
     }
   }
 
   @Test
-  void besideALogAnOlderReleaseReadsABlankTableUntilItIsFoldedIn() throws IOException {
+  void aSnapshotFoldsTheLogIn() throws IOException {
     List.of(1, 2, 3).forEach(any -> change(3));
-    assertThat(JobCodec.decodeCopy(files.readSnapshot().orElseThrow()).complete()).isFalse();
+
     assertThat(read())
         .isEqualTo(new TableLog.Saved<>(Content.of(table), new FileHeader(3, 7), true, false));
 

@@ -86,7 +86,7 @@ record ListUpload(DaemonClient daemon, String path, PrintWriter err) {
     }
   }
 
-  /** 0 if the daemon doesn't say, because it is older or busy. */
+  /** 0 if the daemon doesn't say, because it is busy. */
   private int percentStored() {
     DaemonClient second = daemon.another();
     try {

@@ -215,18 +215,14 @@ public final class PoolCommand extends ClientCommand {
     if (!pool.hasNonNull("etag")) {
       throw new CommandFailure(
           ExitCode.NO,
-          pool.has("etag")
-              ? option
-                  + " needs the items' data, which only operators can see. Use an operator's token."
-              : "This daemon is too old for " + option + ". Upgrade it.");
+          option
+              + " needs the items' data, which only operators can see. Use an operator's token.");
     }
     return pool;
   }
 
   private JsonNode body(Answer answer) {
-    if (answer.absent() && !answer.isProblem("unknown-pool")) {
-      throw new CommandFailure(ExitCode.NO, "This daemon knows no pools. Upgrade it.");
-    }
+
     warnIfOutdated(answer.orFail().body());
     return answer.body();
   }
@@ -275,9 +271,7 @@ public final class PoolCommand extends ClientCommand {
 
   private void pauseOrResume(DaemonClient daemon, String path) {
     Answer answer = daemon.change("POST", path + (pause ? "/pause" : "/resume"), null);
-    if (answer.absent() && !answer.isProblem("unknown-pool")) {
-      throw new CommandFailure(ExitCode.NO, "This daemon can't pause pools. Upgrade it.");
-    }
+
     JsonNode stored = answer.orFail().body();
     if (pause) {
       new PauseWait(daemon, name.orElseThrow(), err()).await(stored.path("version").asLong());
@@ -304,9 +298,7 @@ public final class PoolCommand extends ClientCommand {
     }
     Answer answer =
         daemon.change("POST", path + "/workers/" + PercentEncoding.encode(worker) + "/evict", null);
-    if (answer.absent() && !answer.isProblem("unknown-pool")) {
-      throw new CommandFailure(ExitCode.NO, "This daemon can't evict workers. Upgrade it.");
-    }
+
     answer.orFail();
     err()
         .println("The worker's renewals are refused. All its items move when its lease has ended.");
@@ -424,17 +416,6 @@ public final class PoolCommand extends ClientCommand {
         ListUpload.isNeeded(change.items())
             ? new ListUpload(daemon, path, err()).send(change.method(), target, request)
             : daemon.change(change.method(), target, request);
-    // The request has been checked here, so a daemon that finds it invalid or too large has other
-    // rules.
-    boolean isRecent =
-        request.findValue("data") != null
-            || request.has("settings")
-            || ifMatch.isPresent()
-            || !restart.isEmpty();
-    if (answer.status() == 413 || (answer.status() == 400 && isRecent)) {
-      throw new CommandFailure(
-          ExitCode.NO, answer.problem() + " If the daemon is too old for this, upgrade it.");
-    }
     JsonNode changed = body(answer);
     report(change, "has", changed);
     if (json()) {

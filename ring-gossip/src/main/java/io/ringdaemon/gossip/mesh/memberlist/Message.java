@@ -6,7 +6,10 @@ import com.google.protobuf.ByteString;
 sealed interface Message {
   /** The node that asks, and where it wants the answer. */
   record Source(Endpoint endpoint, String node) {
-    /** Older releases don't name themselves; the answer goes to where the packet came from. */
+    /**
+     * Old releases of memberlist don't name themselves; the answer goes to where the packet came
+     * from.
+     */
     static final Source UNKNOWN = new Source(Endpoint.NONE, "");
   }
 

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 /**
  * The 32 bytes of a greeting: 16 random ones, then a hint at each of the sender's first four keys
  * (docs/dev/formats.md). Only a holder of a key recognizes its hint, and a hint reveals nothing of
- * the key. Older releases send 32 random bytes, which hint at nothing. Immutable.
+ * the key. Immutable.
  */
 public final class KeyHints {
   static final int LENGTH = 32;

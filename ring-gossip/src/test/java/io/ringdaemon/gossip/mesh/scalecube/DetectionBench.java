@@ -17,9 +17,8 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * How soon all nodes know of failures, in virtual time, with the present rules and with those of
- * 9f43d5e8. Arguments: the number of nodes, at most 254, and of seeds. scripts/dev/benchmarks/scale
- * runs it.
+ * How soon all nodes know of failures, in virtual time. Arguments: the number of nodes, at most
+ * 254, and of seeds. scripts/dev/benchmarks/scale runs it.
  */
 public final class DetectionBench {
   private static final Logger LOG = Logger.getLogger("io.ringdaemon");
@@ -29,28 +28,15 @@ public final class DetectionBench {
   public static void main(String[] args) {
     LOG.setLevel(Level.OFF);
     int size = Integer.parseInt(args[0]);
-    Map<MeshRules, Map<String, List<Double>>> results = new LinkedHashMap<>();
-    for (MeshRules rules : List.of(MeshRules.CURRENT, VirtualCluster.FIXED_TIMEOUTS)) {
-      Map<String, List<Double>> figures = new LinkedHashMap<>();
-      results.put(rules, figures);
-      for (int seed = 1; seed <= Integer.parseInt(args[1]); seed++) {
-        measure(rules, size, seed)
-            .forEach(
-                (what, value) ->
-                    figures.computeIfAbsent(what, any -> new ArrayList<>()).add(value));
-      }
+    Map<String, List<Double>> figures = new LinkedHashMap<>();
+    for (int seed = 1; seed <= Integer.parseInt(args[1]); seed++) {
+      measure(size, seed)
+          .forEach(
+              (what, value) -> figures.computeIfAbsent(what, any -> new ArrayList<>()).add(value));
     }
-    String line = "  %-48s%20s%20s%n";
-    System.out.printf(line, size + " nodes: mean (maximum)", "now", "9f43d5e8");
-    results
-        .get(MeshRules.CURRENT)
-        .forEach(
-            (what, values) ->
-                System.out.printf(
-                    line,
-                    what,
-                    summary(values),
-                    summary(results.get(VirtualCluster.FIXED_TIMEOUTS).get(what))));
+    String line = "  %-48s%20s%n";
+    System.out.printf(line, size + " nodes", "mean (maximum)");
+    figures.forEach((what, values) -> System.out.printf(line, what, summary(values)));
   }
 
   private static String summary(List<Double> values) {
@@ -59,10 +45,10 @@ public final class DetectionBench {
   }
 
   /** One cluster goes through all faults, and gets its size back after each. */
-  static Map<String, Double> measure(MeshRules rules, int size, long seed) {
+  static Map<String, Double> measure(int size, long seed) {
     Map<String, Double> figures = new LinkedHashMap<>();
     try (VirtualCluster cluster = new VirtualCluster(seed)) {
-      cluster.rules = rules;
+
       int[] hellos = {0};
       Map<String, String> ids = new HashMap<>(); // by address
       cluster.network.tap =
