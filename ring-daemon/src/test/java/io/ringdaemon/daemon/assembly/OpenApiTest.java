@@ -651,6 +651,7 @@ final class OpenApiTest {
     calls.add(new Call("POST /memberlist", "/memberlist", FORM, deletion + "other"));
     calls.add(new Call("POST /memberlist", "/memberlist", FORM, "deleteKey=none"));
     calls.add(new Call("GET /README.md", "/README.md"));
+    calls.add(new Call("GET /CHANGELOG.md", "/CHANGELOG.md"));
     calls.add(new Call("GET /LICENSE", "/LICENSE"));
     calls.add(new Call("GET /clients/README.md", "/clients/README.md"));
     calls.add(new Call("GET /docs/{path...}", "/docs/runbooks.md"));

@@ -56,7 +56,7 @@ final class SharedClusterTest {
   /** Routes that name nothing, and are open to limited accounts. */
   private static final Pattern COMMON =
       Pattern.compile(
-          "GET /(version|api|LICENSE|(clients/)?README.md|(problems|docs|assets)/.*|api/v1/(openapi.json|health|rings|jobs|pools|elections))|\\w+ /v1/(agent/self|status/leader|txn|session/(create|list|node/.*))");
+          "GET /(version|api|LICENSE|CHANGELOG.md|(clients/)?README.md|(problems|docs|assets)/.*|api/v1/(openapi.json|health|rings|jobs|pools|elections))|\\w+ /v1/(agent/self|status/leader|txn|session/(create|list|node/.*))");
 
   /** Routes that they may use with their own names. */
   private static final Pattern NAMED =

@@ -239,7 +239,7 @@ class PlantedSecretsIT {
     Set<String> read = new HashSet<>();
     while (!unread.isEmpty() && read.size() < MAX_PAGES) {
       String path = unread.remove();
-      if (!path.matches("/(watch|docs|README|clients).*|.*[?&](sort|refresh)=.*")
+      if (!path.matches("/(watch|docs|README|CHANGELOG|clients).*|.*[?&](sort|refresh)=.*")
           && read.add(path)) {
         HttpResponse<String> answer = node.ask(node.to(path)).orElseThrow();
         assertThat(answer.headers() + answer.body()).as(path).doesNotContain(SECRET);

@@ -93,6 +93,7 @@ public final class WebRoutes {
         .get("/health", page(pages::health))
         .get("/sign-in", now(PageRoutes::signIn))
         .get("/README.md", page(pages::docs))
+        .get("/CHANGELOG.md", page(pages::docs))
         .get("/LICENSE", page(pages::docs))
         .get("/clients/README.md", page(pages::docs))
         .get(
