@@ -66,15 +66,6 @@ func refusalIn(err error) *refusal {
 	return refused
 }
 
-// explainTooOld adds the cause to an error which says that the daemon lacks a route. It returns any other error unchanged.
-func explainTooOld(err error, feature string) error {
-	refused := refusalIn(err)
-	if refused.code == http.StatusMethodNotAllowed || refused.code == http.StatusNotFound && !strings.HasPrefix(refused.Type, "/problems/unknown-") {
-		return fmt.Errorf("this daemon is too old for %s, so upgrade it: %w", feature, err)
-	}
-	return err
-}
-
 // daemon sends requests to one daemon. What the program didn't set, it finds as the commands of ring-daemon do.
 type daemon struct {
 	url        string   // for messages, so without a password

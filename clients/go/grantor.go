@@ -32,10 +32,9 @@ type grantor interface {
 
 // daemonGrantor asks a worker's own daemon, or while that doesn't answer, the fallbacks that it has named.
 type daemonGrantor struct {
-	daemon  *daemon
-	feature string // "pools" or "elections"
-	path    string // of the worker
-	log     *slog.Logger
+	daemon *daemon
+	path   string // of the worker
+	log    *slog.Logger
 	// servesFor is nil except for a ring's candidate, which leads through a fallback only for so much longer.
 	servesFor func() time.Duration
 
@@ -50,8 +49,8 @@ type daemonGrantor struct {
 
 type daemonAnswer struct {
 	workAnswer
-	Digest    string // empty if the daemon is older
-	Unchanged bool   // the items are those of the digest that the request has sent
+	Digest    string
+	Unchanged bool // the items are those of the digest that the request has sent
 	Fallback  fallbackOffer
 }
 
@@ -96,7 +95,7 @@ func (g *daemonGrantor) renew(ctx context.Context, request workRequest) (workAns
 		g.known = answer
 	}
 	if err = g.noteResult(ctx, next, err); err != nil {
-		return workAnswer{}, explainTooOld(err, g.feature)
+		return workAnswer{}, err
 	}
 	g.choice.leased(sent, time.Duration(answer.LeaseMillis)*time.Millisecond)
 	if next.fallback == nil {

@@ -36,6 +36,9 @@ func sendView(t *testing.T, client *Client, head map[string]any, instances ...st
 			"registration": map[string]any{"incarnation": parts[1]}, "tokens": tokens})
 	}
 	head["instances"] = all
+	if head["keyHash"] == nil {
+		head["keyHash"] = "fnv1a"
+	}
 	data, _ := json.Marshal(head)
 	if err := client.receive(data, true, true); err != nil {
 		t.Fatal(err)

@@ -76,7 +76,7 @@ func TestAKeptRingAgesAndIsReportedWithTheLatestLeader(t *testing.T) {
 	client := Follow(ctx, "r", Options{URLs: []string{daemon.URL}, OnChange: func(_, after *Ring) { changes <- after }})
 	send := func(leader string, instances ...string) {
 		ring := view(3, false, instances...)
-		ring.LeaderID = leader
+		ring.LeaderID, ring.KeyHash = leader, "fnv1a"
 		views <- ring
 		if found := (<-changes).LeaderID; found != leader {
 			t.Errorf("the leader is %q, not %q", found, leader)

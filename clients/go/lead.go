@@ -105,7 +105,7 @@ func electionPath(election string) string { return "/api/v1/elections/" + url.Pa
 
 func electionAt(d *daemon, election, candidate string) *daemonGrantor {
 	path := electionPath(election) + "/candidates/" + url.PathEscape(candidate)
-	return &daemonGrantor{daemon: d, feature: "elections", path: path, log: slog.With("election", election, "id", candidate)}
+	return &daemonGrantor{daemon: d, path: path, log: slog.With("election", election, "id", candidate)}
 }
 
 // Candidate takes part in an election in the background. Any goroutine can use it.
@@ -250,7 +250,7 @@ func FindLeader(ctx context.Context, election string, options Options) (Leader, 
 	var answer struct{ Leader Leader }
 	err := d.ask(ctx, "GET", electionPath(election), nil, &answer)
 	if err != nil && refusalIn(err).Type != "/problems/unknown-election" {
-		return Leader{}, fmt.Errorf("ringdaemon: can't find the leader of %q: %w", election, explainTooOld(err, "elections"))
+		return Leader{}, fmt.Errorf("ringdaemon: can't find the leader of %q: %w", election, err)
 	}
 	if answer.Leader.ID == "" {
 		return Leader{}, ErrNoLeader

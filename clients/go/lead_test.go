@@ -99,7 +99,6 @@ func TestLeadReturnsRefusalsAndMistakes(t *testing.T) {
 	function, _ := leading()
 	refusing := answering(t, 422, `{"type": "/problems/election-refused", "detail": "a ring of daemons"}`)
 	expectError(t, Lead(patient(t), "default", function, LeadOptions{Options: refusing}), `the election "default"`, "a ring of daemons")
-	expectError(t, Lead(patient(t), "billing", function, LeadOptions{Options: answering(t, 404, "")}), "too old for elections")
 	expectError(t, Lead(patient(t), "", function, LeadOptions{}), "the name of an election")
 	expectError(t, Lead(patient(t), "billing", nil, LeadOptions{}), "StartCandidate")
 }
@@ -194,7 +193,7 @@ func TestFindLeader(t *testing.T) {
 	_, unknown := find(404, `{"type": "/problems/unknown-election"}`)
 	expect(t, []bool{vacant == ErrNoLeader, unknown == ErrNoLeader}, "[true true]")
 	_, err = find(404, "")
-	expectError(t, err, "too old for elections")
+	expectError(t, err, "404")
 }
 
 func TestAFakeElectionElectsAndDeposes(t *testing.T) {

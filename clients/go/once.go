@@ -197,7 +197,7 @@ func (r *jobRun) begin(ctx context.Context, timeout time.Duration, options OnceO
 		case refused.Type == "/problems/job-waiting":
 			answered = time.Now()
 		case isFinal(err):
-			return explainTooOld(err, "jobs")
+			return err
 		case time.Since(answered) >= timeout:
 			return fmt.Errorf("no decision within %v: %w", timeout, err)
 		}
@@ -211,10 +211,9 @@ func (r *jobRun) begin(ctx context.Context, timeout time.Duration, options OnceO
 }
 
 func (r *jobRun) logRefusal(refused *refusal, options OnceOptions) {
-	drained := refused.Drained || refused.Detail == "This host is drained." // older daemons have only the text
 	if refused.Skipped {
 		r.log.Warn("ringdaemon: the job's turn is skipped", "reason", refused.Detail)
-	} else if drained && (!options.Due.IsZero() || loggedDrains.add(r.job, turnOf(r.every))) {
+	} else if refused.Drained && (!options.Due.IsZero() || loggedDrains.add(r.job, turnOf(r.every))) {
 		r.log.Warn("ringdaemon: the job doesn't run here, because this host is drained; it runs only if a process on another host asks")
 	}
 }

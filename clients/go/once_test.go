@@ -82,7 +82,7 @@ func TestOnceIsOnlyFalseWithoutAnErrorIfTheJobIsRefused(t *testing.T) {
 	expect(t, []int{logs.count("had its turn"), logs.count("is paused")}, "[0 1]")
 	expectError(t, once(503, `{"detail": "no leader"}`), "no decision within 1ms", "no leader")
 	expectError(t, once(401, ""), "no token was sent")
-	expectError(t, once(404, ""), "too old for jobs")
+	expectError(t, once(404, ""), "404")
 	expectError(t, once(200, "{}"), "isn't ring-daemon")
 	_, err := Once(patient(t), "report", 3600, nothing, OnceOptions{})
 	expectError(t, err, "from 1 s to 366 days", "3.6µs")
@@ -134,13 +134,11 @@ func TestAMalformedDueTimeIsExplainedAndTakesNoTurn(t *testing.T) {
 
 func TestADrainedHostIsLoggedForEachDueTimeButNotForEachPoll(t *testing.T) {
 	loggedDrains.until = nil
-	for job, field := range map[string]string{"new": `"drained": true`, "old": `"detail": "This host is drained."`} {
-		logs, drained := captureLog(t), answering(t, 409, `{"type": "/problems/job-refused", `+field+`}`)
-		for _, due := range []time.Time{{}, {}, nine} {
-			expect(t, fmt.Sprint(Once(patient(t), job, time.Hour, nothing, OnceOptions{Options: drained, Due: due})), "false <nil>")
-		}
-		expect(t, logs.count("is drained"), "2")
+	logs, drained := captureLog(t), answering(t, 409, `{"type": "/problems/job-refused", "drained": true}`)
+	for _, due := range []time.Time{{}, {}, nine} {
+		expect(t, fmt.Sprint(Once(patient(t), "report", time.Hour, nothing, OnceOptions{Options: drained, Due: due})), "false <nil>")
 	}
+	expect(t, logs.count("is drained"), "2")
 }
 
 func TestEachWarningOfTheDaemonIsLoggedOnce(t *testing.T) {

@@ -25,7 +25,7 @@ func randomInstance(random *rand.Rand, id string, tokens int) Instance {
 }
 
 func encoded(instances []Instance, removed ...string) []byte {
-	data, _ := json.Marshal(map[string]any{"replicationFactor": 3, "instances": instances, "removed": removed})
+	data, _ := json.Marshal(map[string]any{"keyHash": "fnv1a", "replicationFactor": 3, "instances": instances, "removed": removed})
 	return data
 }
 

@@ -44,7 +44,7 @@ type registrationRequest struct {
 	Spread       Spread            `json:"spread,omitempty"`
 	TTL          string            `json:"ttl,omitempty"`
 	RegisteredAt string            `json:"registeredAt,omitempty"`
-	handover     string            // of a renewal; in the query, because older daemons refuse unknown fields
+	handover     string            // of a renewal; sent in the query
 }
 
 type confirmation struct {
@@ -103,8 +103,6 @@ func (d daemonRegistrar) send(ctx context.Context, method, id, query string, bod
 	case !errors.As(err, &refused):
 	case refused.Type == "/problems/id-taken":
 		err = fmt.Errorf("%w: %s", ErrIDTaken, refused.Detail)
-	case refused.code == http.StatusNotFound || refused.code == http.StatusMethodNotAllowed:
-		err = fmt.Errorf("this daemon is too old for registrations, so upgrade it: %w", err)
 	}
 	return nil, fmt.Errorf("%s: %w", d.daemons[0].url, err)
 }

@@ -90,7 +90,7 @@ func (s *scripted) ServeHTTP(response http.ResponseWriter, request *http.Request
 
 // show sends a ring whose only instance is "me".
 func (s *scripted) show(incarnation, state, status string) {
-	s.events <- fmt.Sprintf(`{"selfId": "", "replicationFactor": 1, "restartGraceMillis": 600000, "instances": [{"id": "me", "state": %q, "status": %q,`+
+	s.events <- fmt.Sprintf(`{"selfId": "", "keyHash": "fnv1a", "replicationFactor": 1, "restartGraceMillis": 600000, "instances": [{"id": "me", "state": %q, "status": %q,`+
 		` "reason": "host drained", "registration": {"incarnation": %q, "host": "x", "zone": null, "labels": {"id": "1"}}, "tokens": [1]}]}`, state, status, incarnation)
 }
 
@@ -133,7 +133,7 @@ func TestRenewalsSayDoneOnlyAfterTheListenerHasSentTheKeysToAnotherInstance(t *t
 		})
 	}
 	showWithOther := func(status string) {
-		daemon.events <- fmt.Sprintf(`{"replicationFactor": 1, "instances": [{"id": "me", "state": "ACTIVE", "status": %q, "tokens": [1],`+
+		daemon.events <- fmt.Sprintf(`{"keyHash": "fnv1a", "replicationFactor": 1, "instances": [{"id": "me", "state": "ACTIVE", "status": %q, "tokens": [1],`+
 			` "registration": {"incarnation": %q}}, {"id": "other", "state": "ACTIVE", "status": "healthy", "tokens": [2]}]}`, status, me.Incarnation())
 	}
 	reports("none")
@@ -192,7 +192,7 @@ func TestRefusalsThatEndRegisterAtOnce(t *testing.T) {
 		kind, want string
 	}{
 		{400, "bad-request", "detail of bad-request"}, {401, "unauthorized", "no token was sent"}, {403, "forbidden", "detail of forbidden"},
-		{404, "not-found", "upgrade"}, {405, "method", "upgrade"}, {409, "not-an-application-ring", "detail of not-an"},
+		{404, "not-found", "detail of not-found"}, {405, "method", "detail of method"}, {409, "not-an-application-ring", "detail of not-an"},
 		{503, "too-many-registrations", "detail of too-many"}, {200, "foreign", "isn't ring-daemon"},
 	} {
 		var requests atomic.Int32

@@ -112,11 +112,6 @@ func (r *Ring) Token(key string) uint32 {
 	return fnv1a(key)
 }
 
-// Token is the 32-bit FNV-1a of a key.
-//
-// Deprecated: That is wrong for a ring with another key_hash. Use [Ring.Token].
-func Token(key string) uint32 { return fnv1a(key) }
-
 // mixed is FNV-1a 64, the last step of MurmurHash3, and of that the lower 32 bits.
 func mixed(key string) uint32 {
 	hash := uint64(0xcbf29ce484222325)

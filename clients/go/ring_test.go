@@ -18,7 +18,7 @@ func TestTokens(t *testing.T) {
 	}
 	for _, line := range strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")[1:] {
 		tokens, key, _ := strings.Cut(line, "=")
-		if found := fmt.Sprint(Token(key), (&Ring{KeyHash: "mixed"}).Token(key)); found != tokens {
+		if found := fmt.Sprint((&Ring{KeyHash: "fnv1a"}).Token(key), (&Ring{KeyHash: "mixed"}).Token(key)); found != tokens {
 			t.Errorf("%s, found %s", line, found)
 		}
 	}
@@ -29,7 +29,7 @@ func TestTokensAreThoseOfTheRingsHash(t *testing.T) {
 	instances := `"instances": [{"id": "a", "state": "ACTIVE", "status": "healthy", "tokens": [2000000000]},
 		{"id": "b", "state": "ACTIVE", "status": "healthy", "tokens": [4294967295]}]}`
 	for _, step := range []struct{ head, owner, problem string }{
-		{`"replicationFactor": 1,`, "a", "<nil>"},
+		{`"keyHash": "fnv1a", "replicationFactor": 1,`, "a", "<nil>"},
 		{`"keyHash": "mixed",`, "b", "<nil>"},
 		{``, "b", "<nil>"}, // a change
 		{`"keyHash": "later",`, "b", "key_hash later"},

@@ -23,8 +23,6 @@ const (
 	maxEvent   = 256 << 20
 	firstPause = 100 * time.Millisecond
 	maxPause   = 2 * time.Second
-
-	assumedGraceMillis = 5000 // older daemons don't name their restart_grace
 )
 
 // keyHashes are those that [Ring.Token] knows. A daemon refuses rings with others.
@@ -123,7 +121,7 @@ func (c *Client) takeRingForEmpty() {
 
 // receive takes an event: the whole ring, or a change. Only the first daemon's selfId is that of this host.
 func (c *Client) receive(data []byte, whole, first bool) error {
-	event := struct {
+	var event struct {
 		Ring
 		RestartGraceMillis int64
 		Removed            []string
@@ -132,13 +130,12 @@ func (c *Client) receive(data []byte, whole, first bool) error {
 			Reason       string
 			Registration *registrant
 		}
-	}{RestartGraceMillis: assumedGraceMillis}
+	}
 	if err := json.Unmarshal(data, &event); err != nil {
 		return err
 	}
 	before, after := c.latest.Load(), event.Ring
-	after.KeyHash = cmp.Or(after.KeyHash, "fnv1a") // older daemons don't name it
-	if !slices.Contains(keyHashes, after.KeyHash) {
+	if whole && !slices.Contains(keyHashes, after.KeyHash) {
 		return setupError{fmt.Errorf("the ring has key_hash %s, which this client doesn't know: upgrade it", after.KeyHash)}
 	}
 	after.restartGrace, after.registrants = time.Duration(event.RestartGraceMillis)*time.Millisecond, map[string]registrant{}

@@ -105,7 +105,7 @@ func Work(ctx context.Context, pool string, function func(context.Context, *Item
 		return logged(err)
 	}
 	w.log = slog.With("pool", pool, "id", w.id)
-	at := &daemonGrantor{daemon: daemonsOf(options.Options)[0], feature: "pools", path: poolPath(pool) + "/workers/" + url.PathEscape(w.id), log: w.log}
+	at := &daemonGrantor{daemon: daemonsOf(options.Options)[0], path: poolPath(pool) + "/workers/" + url.PathEscape(w.id), log: w.log}
 	if w.grantor = at; options.Items != nil || options.ItemsWithData != nil {
 		w.grantor = &poolCreator{at, poolPath(pool), itemsBody("items", options.Items, options.ItemsWithData)}
 	}
@@ -123,7 +123,7 @@ type poolCreator struct {
 func (p *poolCreator) renew(ctx context.Context, request workRequest) (workAnswer, error) {
 	if p.items != nil {
 		if err := p.daemon.askWithin(ctx, listTimeout, "POST", p.poolPath, p.items, nil); err != nil {
-			return workAnswer{}, fmt.Errorf("can't create the pool: %w", explainTooOld(err, "WorkOptions.Items"))
+			return workAnswer{}, fmt.Errorf("can't create the pool: %w", err)
 		}
 		p.items = nil
 	}
@@ -190,7 +190,7 @@ func changeItems(ctx context.Context, method, pool string, body []byte, options 
 		err = fmt.Errorf("%w (give an operator's token in Options.Token or RING_DAEMON_TOKEN_FILE)", err)
 	}
 	if err != nil {
-		return fmt.Errorf("ringdaemon: can't change the items of the pool %q: %w", pool, explainTooOld(err, "pools"))
+		return fmt.Errorf("ringdaemon: can't change the items of the pool %q: %w", pool, err)
 	}
 	return nil
 }
@@ -209,7 +209,7 @@ func FindWorker(ctx context.Context, pool, item string, options Options) (Assign
 	defer d.http.CloseIdleConnections()
 	var found Assignment
 	if err := d.ask(ctx, "GET", poolPath(pool)+"/items/"+url.PathEscape(item), nil, &found); err != nil {
-		return Assignment{}, fmt.Errorf("ringdaemon: can't find the worker of %q in the pool %q: %w", masked(item), pool, explainTooOld(err, "pools"))
+		return Assignment{}, fmt.Errorf("ringdaemon: can't find the worker of %q in the pool %q: %w", masked(item), pool, err)
 	}
 	if found.Worker == "" {
 		return Assignment{}, ErrNoWorker

@@ -188,8 +188,8 @@ func TestAnUnchangedAnswerKeepsTheItemsAndTheirData(t *testing.T) {
 	answer("", `"digest": "d1", "hold": {"door": 7}, "release": {}, "data": {"door": "`+data+`"}`)
 	item := next(t, items)
 	answer("&known=d1", `"digest": "d1", "unchanged": true`)
-	answer("&known=d1", `"hold": {"door": 7}, "release": {}`) // from an older daemon
-	answer("", `"hold": {"door": 7}, "release": {}`)
+	answer("&known=d1", `"digest": "d2", "hold": {"door": 7}, "release": {}`)
+	answer("&known=d2", `"digest": "d2", "unchanged": true`)
 	expect(t, []any{item.Data == data, item.Held()}, "[true true]")
 	leave()
 	next(t, s.others).answer <- func(http.ResponseWriter) {}
@@ -262,7 +262,7 @@ func TestHeldReadsTheClockItselfAndStaysFalse(t *testing.T) {
 }
 
 func TestRefusalsOfAWorker(t *testing.T) {
-	for status, want := range map[int]string{401: "no token was sent", 403: "detail of other", 404: "too old for pools"} {
+	for status, want := range map[int]string{401: "no token was sent", 403: "detail of other", 404: "detail of other"} {
 		s := newScripted(t)
 		_, result := s.work(patient(t), WorkOptions{})
 		next(t, s.renewals).refuse(status, "other")
@@ -317,8 +317,8 @@ func TestItemsCreateThePoolOnlyOnce(t *testing.T) {
 	next(t, s.renewals).refuse(404, "unknown-pool")
 	next(t, s.renewals)
 	expect(t, len(s.others), "0")
-	old := WorkOptions{Options: answering(t, 405, ""), Items: []string{"door"}}
-	expectError(t, Work(patient(t), "cameras", untilCancelled, old), "too old for WorkOptions.Items")
+	refused := WorkOptions{Options: answering(t, 405, ""), Items: []string{"door"}}
+	expectError(t, Work(patient(t), "cameras", untilCancelled, refused), "can't create the pool", "405")
 }
 
 func TestChangesOfTheItems(t *testing.T) {

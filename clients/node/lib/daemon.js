@@ -100,7 +100,7 @@ class Daemon {
     const upgrades = Boolean(headers.upgrade) && !prepared.isSecure && this.url.isLoopback;
     this.#isUpgraded ||= upgrades;
     if (upgrades || ((status === 401 || status === 403) && this.credentials.token(true) !== prepared.token)) return this.open(request);
-    throw this.#error(`${problem.detail ?? `status ${status}`}${advice(status, problem, prepared)}`, { status, problem });
+    throw this.#error(`${problem.detail ?? `status ${status}`}${advice(status, prepared)}`, { status, problem });
   }
 
   /**
@@ -164,16 +164,13 @@ class Daemon {
 
 /**
  * @param {number} status
- * @param {import('./errors').Problem} problem
  * @param {Prepared} request
  */
-function advice(status, { type = '' }, { token }) {
-  if (status === 401) {
-    return token
-      ? " (the token must be in the daemon's server.auth_file)"
-      : " (no token was sent: set RING_DAEMON_TOKEN_FILE, or on the daemon's host join the group ring-daemon-workers)";
-  }
-  return status === 405 || (status === 404 && !type.startsWith('/problems/unknown-')) ? ' (the daemon may be too old for this)' : '';
+function advice(status, { token }) {
+  if (status !== 401) return '';
+  return token
+    ? " (the token must be in the daemon's server.auth_file)"
+    : " (no token was sent: set RING_DAEMON_TOKEN_FILE, or on the daemon's host join the group ring-daemon-workers)";
 }
 
 exports.Daemon = Daemon;

@@ -67,7 +67,7 @@ class Follower {
       const data = line.startsWith('data:') && (event === 'ring' || event === 'change') && JSON.parse(line.slice('data:'.length));
       if (data && event === 'ring') {
         this.views.update(new Ring([], data.keyHash).changed(data), true, now());
-        this.#restartGrace = data.restartGraceMillis ?? 0;
+        this.#restartGrace = data.restartGraceMillis;
         this.problem = undefined;
         log.reset();
       } else if (!this.problem) {

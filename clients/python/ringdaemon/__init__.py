@@ -73,7 +73,7 @@ __all__ = [
     "work",
 ]
 
-# Pickles and tracebacks name a class with its module. That is "ringdaemon", as in the single file and in earlier releases.
+# Pickles and tracebacks name a class with its module. That is "ringdaemon", as in the single file.
 for _exported in (_Registered, _View, *map(globals().get, __all__)):
     if isinstance(_exported, type):
         _exported.__module__ = __name__

@@ -228,7 +228,7 @@ class _Follower:
         sent, before = self.sent, self.ring
         if time.monotonic() >= self.fresh_until and any(one.incarnation for one in sent.instances.values()):
             options = {"replicationFactor": sent.replicas, "zoneAware": sent.zone_aware, "keyHash": sent.key_hash}
-            self.receive("ring", {**options, "instances": [], "leaderId": None}, first=False)
+            self.receive("ring", {**options, "restartGraceMillis": self._restart_grace * 1000, "instances": [], "leaderId": None}, first=False)
             self.announce(before)
 
     def _first_answers(self) -> bool:
@@ -244,7 +244,7 @@ class _Follower:
         """Takes an event of the stream. first is whether it comes from the daemon of this host."""
         before = self.sent
         whole = event == "ring"
-        key_hash = data.get("keyHash", "fnv1a") if whole else before.key_hash  # older daemons don't name it
+        key_hash = data["keyHash"] if whole else before.key_hash
         if key_hash not in _KEY_HASHES:
             raise ValueError(f"the ring has key_hash {key_hash}, which this client doesn't know: upgrade it")
         instances = {} if whole else dict(before.instances)
@@ -276,7 +276,7 @@ class _Follower:
             if not self._has_view or self_id != self.self_id or not view.places_keys_like(before):
                 self.changes += 1
             if whole:
-                self._restart_grace = data.get("restartGraceMillis", 5000) / 1000  # older daemons don't name it
+                self._restart_grace = data["restartGraceMillis"] / 1000
             self.sent, self._failing, self.self_id, self.leader = view, failing, self_id, leader
             self._has_view = True
             self._first_has_answered |= first

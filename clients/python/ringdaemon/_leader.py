@@ -17,7 +17,7 @@ from ._errors import PoolError, _logger
 from ._item import Term, _Grant
 from ._loops import _running_loop
 from ._participant import _Participant
-from ._pool_link import _POOL_TIMEOUT, _api_path, _explained, _HttpPoolLink, _PoolLink
+from ._pool_link import _POOL_TIMEOUT, _api_path, _HttpPoolLink, _PoolLink
 from ._worker import Worker, _check_may_run_blocking, _run_until_stopped, _worker_fields, _worker_ids
 from ._worker_loop import _Stopping, _WorkerLoop
 
@@ -192,4 +192,4 @@ def find_leader(election: str, *, url: str | None = None, token: str = "", ca_fi
     except _RequestError as error:
         if error.problem_type == "/problems/unknown-election":
             return None
-        raise PoolError(f"can't find the leader of election {election}: {_explained(error, 'elections')}") from None
+        raise PoolError(f"can't find the leader of election {election}: {error}") from None

@@ -198,8 +198,7 @@ class _HttpTurn:
                     self._log_refusal(error.problem)
                     return False
                 if not error.temporary and error.problem_type != "/problems/job-waiting":
-                    advice = " (the daemon is too old for jobs, or has them turned off)" if error.status in (404, 405) else ""
-                    raise JobError(f"can't run job {job.name}: {error}{advice}") from None
+                    raise JobError(f"can't run job {job.name}: {error}") from None
                 if call.cancelled:
                     break
                 if time.monotonic() - asked >= self._timeout:
@@ -210,10 +209,9 @@ class _HttpTurn:
 
     def _log_refusal(self, problem: Mapping[str, Any]) -> None:
         job, now = self._job, time.monotonic()
-        drained = problem.get("drained") or problem["detail"] == "This host is drained."  # older daemons have only the text
         if problem.get("skipped"):
             _logger.warning("Job %s is skipped: %s", job.name, problem["detail"])
-        elif drained and (job.due or now >= _drain_logged_until.get(job.name, now)):
+        elif problem.get("drained") and (job.due or now >= _drain_logged_until.get(job.name, now)):
             if len(_drain_logged_until) >= _MAX_DRAINED_JOBS:
                 _drain_logged_until.clear()
             _drain_logged_until[job.name] = now + job.turn / 1000

@@ -65,7 +65,6 @@ class _HttpPoolLink:
         serves_until: Callable[[], float] = lambda: math.inf,
     ):
         self._daemon = daemon
-        self._kind = kind
         self._title = f"{id} in {kind[:-1]} {name}"  # for messages
         self._pool_path = _api_path(kind, name)
         self._path = _api_path(kind, name, "workers" if kind == "pools" else "candidates", id)
@@ -73,7 +72,7 @@ class _HttpPoolLink:
         self._new_pool = new_pool  # None once it exists, so that a pool which an operator deletes stays deleted
         self._serves_until = serves_until
         self._known = _PoolAnswer(0, 0, {}, {})  # the last answer that listed the items
-        self._digest = ""  # of that answer; empty if the daemon is older
+        self._digest = ""  # of that answer
         self._choice = _DaemonChoice()
         self._attempt = _Attempt("", False, None)  # the latest
         self._host = ""  # what the own daemon calls its host
@@ -105,13 +104,10 @@ class _HttpPoolLink:
             query["wait"] = "0s"
         path = self._path + "?" + urllib.parse.urlencode({name: value for name, value in query.items() if value})
         with self._noting_result():
-            try:
-                if self._new_pool:  # so no fallback is known yet
-                    self._send("POST", self._pool_path, _json_body(self._new_pool), _LIST_TIMEOUT)
-                    self._new_pool = None
-                text = self._send("POST", path, _json_body(fields), _POOL_TIMEOUT)
-            except _RequestError as error:
-                raise error if attempt.fallback else _explained(error, "items=" if self._new_pool else self._kind)
+            if self._new_pool:  # so no fallback is known yet
+                self._send("POST", self._pool_path, _json_body(self._new_pool), _LIST_TIMEOUT)
+                self._new_pool = None
+            text = self._send("POST", path, _json_body(fields), _POOL_TIMEOUT)
             with self._connection.failing_as_request():
                 answer = json.loads(text)
                 version, lease = int(answer["version"]), answer["leaseMillis"] / 1000
@@ -233,10 +229,3 @@ def _json_body(fields: Mapping[str, object]) -> bytes:
 
 def _api_path(*segments: str) -> str:
     return "/api/v1/" + "/".join(urllib.parse.quote(one, safe="") for one in segments)
-
-
-def _explained(error: _RequestError, feature: str) -> _RequestError:
-    """Adds the next step if the daemon doesn't know the route."""
-    if error.status in (404, 405) and error.problem_type not in ("/problems/unknown-pool", "/problems/unknown-item", "/problems/unknown-election"):
-        return _RequestError(f"{error} (the daemon is too old for {feature}: upgrade it)", error.status, error.problem)
-    return error

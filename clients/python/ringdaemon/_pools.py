@@ -12,7 +12,7 @@ from ._connection import _Connection, _RequestError
 from ._daemon import _Daemon
 from ._errors import PoolError
 from ._passwords import _masked
-from ._pool_link import _LIST_TIMEOUT, _POOL_TIMEOUT, _api_path, _explained, _json_body
+from ._pool_link import _LIST_TIMEOUT, _POOL_TIMEOUT, _api_path, _json_body
 
 
 class Assignment(NamedTuple):
@@ -35,7 +35,7 @@ def find_worker(pool: str, item: str, *, url: str | None = None, token: str = ""
                 answer = json.loads(response.read(100_000))
                 return Assignment(answer["worker"], answer["host"] or "", answer["address"] or "", answer["epoch"]) if answer["worker"] else None
     except _RequestError as error:
-        raise PoolError(f"can't find the worker of {_masked(item)} in pool {pool}: {_explained(error, 'pools')}") from None
+        raise PoolError(f"can't find the worker of {_masked(item)} in pool {pool}: {error}") from None
 
 
 def set_items(pool: str, items: Iterable[str] | Mapping[str, str], *, url: str | None = None, token: str = "", ca_file: str | None = None) -> None:
@@ -60,4 +60,4 @@ def _change_items(daemon: _Daemon, pool: str, method: str, body: Mapping[str, ob
             connection.request(method, _api_path("pools", pool), _LIST_TIMEOUT, _json_body(body))
     except _RequestError as error:
         advice = " (pass an operator's token, or name its file in RING_DAEMON_TOKEN_FILE)" if error.status in (401, 403) else ""
-        raise PoolError(f"can't change the items of pool {pool}: {_explained(error, 'pools')}{advice}") from None
+        raise PoolError(f"can't change the items of pool {pool}: {error}{advice}") from None

@@ -106,10 +106,7 @@ def register(
                 log.still_waiting(error)
                 time.sleep(0.25)
             else:
-                advice = " (the daemon is too old for registrations: upgrade it)" if error.status in (404, 405) else ""
-                if error.status == 400 and error.problem.get("parameter") == "process":
-                    advice = " (the daemon is too old for shared=True: upgrade it)"
-                raise RegistrationError(f"can't register {chosen} in ring {ring}: {error}{advice}") from None
+                raise RegistrationError(f"can't register {chosen} in ring {ring}: {error}") from None
     client = _Follower(ring, [daemon], threading.Condition(), None)
     listener = _Listener(client, _Function(on_handover, _loop or _running_loop()), _FIRST_HANDOVER_DELAY) if on_handover else None
     for_fork = (lambda: _HttpRegistrar(daemon, ring, chosen, fields, shared)) if shared else None

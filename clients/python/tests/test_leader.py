@@ -101,14 +101,6 @@ class Leading(HttpCase):
         steps = [one.path.split("/")[3] for one in self.daemon.requests if one.method == "DELETE" or one.body.get("state") == "LEAVING"]
         self.assertEqual((steps[0], steps[-1]), ("elections", "rings"))
 
-    def test_a_daemon_that_is_too_old_is_named(self) -> None:
-        self.daemon.refuse = lambda _: Refusal(404)
-        self.assertRaisesRegex(PoolError, "too old for elections", ringdaemon.lead, "billing", work_while_held)
-        self.assertRaisesRegex(PoolError, "too old for elections", ringdaemon.find_leader, "billing")
-        self.assertRaisesRegex(PoolError, "too old for items=", ringdaemon.work, "feeds", work_while_held, items=["a"])
-        self.daemon.refuse = lambda _: Refusal(400, fields=(("parameter", "process"),))
-        self.assertRaisesRegex(RegistrationError, "too old for shared=True", self.register, port=80, shared=True)
-
 
 class Warnings(HttpCase):
     def test_a_function_that_keeps_returning_at_once_is_logged_once(self) -> None:
@@ -214,7 +206,7 @@ class Once(HttpCase):
         self.refuse_first(Refusal(409, "/problems/job-refused", (("skipped", True),)))
         with self.assertLogs("ringdaemon", "WARNING"):
             self.assertIs(ringdaemon.once("report", function, 60), False)
-        for refusal, text in (STARTING, "no leader has decided"), (Refusal(403), "Detail of 403"), (Refusal(404), "too old"):
+        for refusal, text in (STARTING, "no leader has decided"), (Refusal(403), "Detail of 403"), (Refusal(404), "Detail of 404"):
             self.daemon.refuse = mock.Mock(return_value=refusal)
             self.assertRaisesRegex(JobError, text, ringdaemon.once, "report", function, 60, timeout=0.05)
         function.assert_not_called()
@@ -260,11 +252,10 @@ class Once(HttpCase):
         self.assertRaisesRegex(RuntimeError, "only in the function", ringdaemon.once_epoch)
 
     def test_a_drained_host_is_logged_for_each_due_time_but_not_for_each_poll(self) -> None:
-        for name, field in ("new", ("drained", True)), ("old", ("detail", "This host is drained.")):
-            self.daemon.refuse = mock.Mock(return_value=Refusal(409, "/problems/job-refused", (field,)))
-            with self.assertLogs("ringdaemon", "WARNING") as logs:
-                self.assertFalse(any(ringdaemon.once(name, int, 3600, due=due) for due in (None, None, NINE)))
-            self.assertEqual(["is drained" in line for line in logs.output], [True, True])
+        self.daemon.refuse = mock.Mock(return_value=Refusal(409, "/problems/job-refused", (("drained", True),)))
+        with self.assertLogs("ringdaemon", "WARNING") as logs:
+            self.assertFalse(any(ringdaemon.once("on-drained-host", int, 3600, due=due) for due in (None, None, NINE)))
+        self.assertEqual(["is drained" in line for line in logs.output], [True, True])
 
     def test_each_warning_of_the_daemon_is_logged_once(self) -> None:
         def report() -> None:

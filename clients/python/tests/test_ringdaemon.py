@@ -85,7 +85,7 @@ def instance(
 
 def event(*instances: dict[str, Any], **fields: object) -> dict[str, Any]:
     usual = {"replicationFactor": 1, "zoneAware": False, "keyHash": "mixed", "selfId": "a", "leaderId": None, "epoch": 0, "removed": []}
-    return {**usual, "instances": instances, **fields}
+    return {**usual, "restartGraceMillis": 5000, "instances": instances, **fields}
 
 
 def derived_tokens(ring: str, id: str, weight: int) -> list[int]:
@@ -239,7 +239,7 @@ class Lookups(Case):
 
 class RingsOfDaemons(Case):
     def test_is_mine_and_holds_end_after_the_grace_and_ten_seconds(self) -> None:
-        for fields, limit in ({"restartGraceMillis": 30_000}, 40), ({}, 15):
+        for fields, limit in ({"restartGraceMillis": 30_000}, 40), ({"restartGraceMillis": 0}, 10):
             client = self.unconnected()
             with mock.patch("time.monotonic", return_value=100) as clock:
                 client._follower.receive("ring", event(instance("a", [1]), **fields), True)
@@ -693,8 +693,8 @@ class Registering(HttpCase):
             (Refusal(400), "Detail of 400"),
             (Refusal(401), "RING_DAEMON_TOKEN_FILE"),
             (Refusal(403), "Detail of 403"),
-            (Refusal(404), "upgrade it"),
-            (Refusal(405), "upgrade it"),
+            (Refusal(404), "Detail of 404"),
+            (Refusal(405), "Detail of 405"),
             (Refusal(409, "/problems/not-an-application-ring"), "Detail of 409"),
             (Refusal(503, "/problems/too-many-registrations"), "Detail of 503"),
         ):
@@ -1213,7 +1213,7 @@ class Working(HttpCase):
         self.assertIn("SystemExit: broken", logs.output[0])
 
     def test_refusals(self) -> None:
-        for refusal, text in (Refusal(401), "Pass a token"), (Refusal(403), "Detail of 403"), (Refusal(404), "too old for pools"):
+        for refusal, text in (Refusal(401), "Pass a token"), (Refusal(403), "Detail of 403"), (Refusal(404), "Detail of 404"):
             self.refuse_first(STARTING, refusal)
             with self.assertRaisesRegex(PoolError, text):
                 ringdaemon.work("cameras", self.record)

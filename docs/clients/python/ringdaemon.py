@@ -1714,7 +1714,6 @@ class _HttpPoolLink:
         serves_until: Callable[[], float] = lambda: math.inf,
     ):
         self._daemon = daemon
-        self._kind = kind
         self._title = f"{id} in {kind[:-1]} {name}"  # for messages
         self._pool_path = _api_path(kind, name)
         self._path = _api_path(kind, name, "workers" if kind == "pools" else "candidates", id)
@@ -1722,7 +1721,7 @@ class _HttpPoolLink:
         self._new_pool = new_pool  # None once it exists, so that a pool which an operator deletes stays deleted
         self._serves_until = serves_until
         self._known = _PoolAnswer(0, 0, {}, {})  # the last answer that listed the items
-        self._digest = ""  # of that answer; empty if the daemon is older
+        self._digest = ""  # of that answer
         self._choice = _DaemonChoice()
         self._attempt = _Attempt("", False, None)  # the latest
         self._host = ""  # what the own daemon calls its host
@@ -1754,13 +1753,10 @@ class _HttpPoolLink:
             query["wait"] = "0s"
         path = self._path + "?" + urllib.parse.urlencode({name: value for name, value in query.items() if value})
         with self._noting_result():
-            try:
-                if self._new_pool:  # so no fallback is known yet
-                    self._send("POST", self._pool_path, _json_body(self._new_pool), _LIST_TIMEOUT)
-                    self._new_pool = None
-                text = self._send("POST", path, _json_body(fields), _POOL_TIMEOUT)
-            except _RequestError as error:
-                raise error if attempt.fallback else _explained(error, "items=" if self._new_pool else self._kind)
+            if self._new_pool:  # so no fallback is known yet
+                self._send("POST", self._pool_path, _json_body(self._new_pool), _LIST_TIMEOUT)
+                self._new_pool = None
+            text = self._send("POST", path, _json_body(fields), _POOL_TIMEOUT)
             with self._connection.failing_as_request():
                 answer = json.loads(text)
                 version, lease = int(answer["version"]), answer["leaseMillis"] / 1000
@@ -1882,13 +1878,6 @@ def _json_body(fields: Mapping[str, object]) -> bytes:
 
 def _api_path(*segments: str) -> str:
     return "/api/v1/" + "/".join(urllib.parse.quote(one, safe="") for one in segments)
-
-
-def _explained(error: _RequestError, feature: str) -> _RequestError:
-    """Adds the next step if the daemon doesn't know the route."""
-    if error.status in (404, 405) and error.problem_type not in ("/problems/unknown-pool", "/problems/unknown-item", "/problems/unknown-election"):
-        return _RequestError(f"{error} (the daemon is too old for {feature}: upgrade it)", error.status, error.problem)
-    return error
 
 
 # ---- Runs a function in one process of the cluster for each period, as a turn of a cron job.
@@ -2064,8 +2053,7 @@ class _HttpTurn:
                     self._log_refusal(error.problem)
                     return False
                 if not error.temporary and error.problem_type != "/problems/job-waiting":
-                    advice = " (the daemon is too old for jobs, or has them turned off)" if error.status in (404, 405) else ""
-                    raise JobError(f"can't run job {job.name}: {error}{advice}") from None
+                    raise JobError(f"can't run job {job.name}: {error}") from None
                 if call.cancelled:
                     break
                 if time.monotonic() - asked >= self._timeout:
@@ -2076,10 +2064,9 @@ class _HttpTurn:
 
     def _log_refusal(self, problem: Mapping[str, Any]) -> None:
         job, now = self._job, time.monotonic()
-        drained = problem.get("drained") or problem["detail"] == "This host is drained."  # older daemons have only the text
         if problem.get("skipped"):
             _logger.warning("Job %s is skipped: %s", job.name, problem["detail"])
-        elif drained and (job.due or now >= _drain_logged_until.get(job.name, now)):
+        elif problem.get("drained") and (job.due or now >= _drain_logged_until.get(job.name, now)):
             if len(_drain_logged_until) >= _MAX_DRAINED_JOBS:
                 _drain_logged_until.clear()
             _drain_logged_until[job.name] = now + job.turn / 1000
@@ -3204,7 +3191,7 @@ class _Follower:
         sent, before = self.sent, self.ring
         if time.monotonic() >= self.fresh_until and any(one.incarnation for one in sent.instances.values()):
             options = {"replicationFactor": sent.replicas, "zoneAware": sent.zone_aware, "keyHash": sent.key_hash}
-            self.receive("ring", {**options, "instances": [], "leaderId": None}, first=False)
+            self.receive("ring", {**options, "restartGraceMillis": self._restart_grace * 1000, "instances": [], "leaderId": None}, first=False)
             self.announce(before)
 
     def _first_answers(self) -> bool:
@@ -3220,7 +3207,7 @@ class _Follower:
         """Takes an event of the stream. first is whether it comes from the daemon of this host."""
         before = self.sent
         whole = event == "ring"
-        key_hash = data.get("keyHash", "fnv1a") if whole else before.key_hash  # older daemons don't name it
+        key_hash = data["keyHash"] if whole else before.key_hash
         if key_hash not in _KEY_HASHES:
             raise ValueError(f"the ring has key_hash {key_hash}, which this client doesn't know: upgrade it")
         instances = {} if whole else dict(before.instances)
@@ -3252,7 +3239,7 @@ class _Follower:
             if not self._has_view or self_id != self.self_id or not view.places_keys_like(before):
                 self.changes += 1
             if whole:
-                self._restart_grace = data.get("restartGraceMillis", 5000) / 1000  # older daemons don't name it
+                self._restart_grace = data["restartGraceMillis"] / 1000
             self.sent, self._failing, self.self_id, self.leader = view, failing, self_id, leader
             self._has_view = True
             self._first_has_answered |= first
@@ -4387,7 +4374,7 @@ def find_leader(election: str, *, url: str | None = None, token: str = "", ca_fi
     except _RequestError as error:
         if error.problem_type == "/problems/unknown-election":
             return None
-        raise PoolError(f"can't find the leader of election {election}: {_explained(error, 'elections')}") from None
+        raise PoolError(f"can't find the leader of election {election}: {error}") from None
 
 
 # ---- Looks up the owners of keys in the latest view of a ring.
@@ -5391,7 +5378,7 @@ def find_worker(pool: str, item: str, *, url: str | None = None, token: str = ""
                 answer = json.loads(response.read(100_000))
                 return Assignment(answer["worker"], answer["host"] or "", answer["address"] or "", answer["epoch"]) if answer["worker"] else None
     except _RequestError as error:
-        raise PoolError(f"can't find the worker of {_masked(item)} in pool {pool}: {_explained(error, 'pools')}") from None
+        raise PoolError(f"can't find the worker of {_masked(item)} in pool {pool}: {error}") from None
 
 
 def set_items(pool: str, items: Iterable[str] | Mapping[str, str], *, url: str | None = None, token: str = "", ca_file: str | None = None) -> None:
@@ -5416,7 +5403,7 @@ def _change_items(daemon: _Daemon, pool: str, method: str, body: Mapping[str, ob
             connection.request(method, _api_path("pools", pool), _LIST_TIMEOUT, _json_body(body))
     except _RequestError as error:
         advice = " (pass an operator's token, or name its file in RING_DAEMON_TOKEN_FILE)" if error.status in (401, 403) else ""
-        raise PoolError(f"can't change the items of pool {pool}: {_explained(error, 'pools')}{advice}") from None
+        raise PoolError(f"can't change the items of pool {pool}: {error}{advice}") from None
 
 
 # ---- Registers this process at a daemon.
@@ -5506,10 +5493,7 @@ def register(
                 log.still_waiting(error)
                 time.sleep(0.25)
             else:
-                advice = " (the daemon is too old for registrations: upgrade it)" if error.status in (404, 405) else ""
-                if error.status == 400 and error.problem.get("parameter") == "process":
-                    advice = " (the daemon is too old for shared=True: upgrade it)"
-                raise RegistrationError(f"can't register {chosen} in ring {ring}: {error}{advice}") from None
+                raise RegistrationError(f"can't register {chosen} in ring {ring}: {error}") from None
     client = _Follower(ring, [daemon], threading.Condition(), None)
     listener = _Listener(client, _Function(on_handover, _loop or _running_loop()), _FIRST_HANDOVER_DELAY) if on_handover else None
     for_fork = (lambda: _HttpRegistrar(daemon, ring, chosen, fields, shared)) if shared else None

@@ -78,7 +78,7 @@ local TOKENS = '.-"tokens":(%b[])'
 
 -- The daemon's view, or nil and why not. It lists the instances that have tokens.
 local function read(json, with_tokens)
-  local name = json:match('"keyHash":"(.-)"') or "fnv1a" -- older daemons don't name it
+  local name = json:match('"keyHash":"(.-)"') or "fnv1a"
   if not hashes[name] then return nil, "The ring has key_hash " .. name .. ", which this file doesn't know: upgrade it." end
   local view = {token_of = hashes[name], hashed = json:find('"tokensHash":"', 1, true) ~= nil, points = 0, serves = false}
   for id, address, state, status, count, hash, tokens in json:gmatch(HEAD .. (view.hashed and HASH or "()()") .. (with_tokens and TOKENS or "")) do
