@@ -6,9 +6,6 @@
 {{- $voters = append $voters (printf "%s-voter-%d-gossip:7946" (include "ring-daemon.name" $) .) }}
 {{- end -}}
 restart_grace: {{ .Values.grace }}
-{{- if include "ring-daemon.hasTableLog" . }}
-table_log: true
-{{- end }}
 server:
   http_listen_address: 0.0.0.0
   auth_file: /etc/ring-daemon/secret/http.auth
@@ -63,15 +60,6 @@ rings:
       voters: {{ toJson $voters }}
       patience: 3 # pods on a full node stall
     {{- end }}
-{{- end }}
-
-{{/* "true" in a new installation and in its upgrades, and otherwise nothing. */}}
-{{- define "ring-daemon.hasTableLog" -}}
-{{- with lookup "apps/v1" "DaemonSet" .Release.Namespace (include "ring-daemon.name" .) }}
-{{- dig "metadata" "annotations" "ring-daemon/table-log" "" . }}
-{{- else -}}
-true
-{{- end }}
 {{- end }}
 
 {{- define "ring-daemon.nodeConfig" -}}

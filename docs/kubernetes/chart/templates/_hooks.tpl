@@ -21,7 +21,7 @@ Helm doesn't check who owns what a hook replaces, so this does.
 {{- if and $live (not (deepEqual $owner (pick ($live.metadata.annotations | default dict) "meta.helm.sh/release-name" "meta.helm.sh/release-namespace"))) }}
 {{- fail (printf "The secret %s in the namespace %s doesn't belong to this release. Delete it, or choose another name for the release." .name .namespace) }}
 {{- end }}
-{{- /* Without the policy "keep", Helm would delete a secret that an earlier chart had among its manifests. */}}
+{{- /* Without the policy "keep", Helm would delete a secret that the chart of 0.5.0 had among its manifests. */}}
 {{- $kept := dig "metadata" "annotations" "helm.sh/resource-policy" "" $live }}
 {{- if or .always .temporary (not $kept) (not (deepEqual .data $live.data)) }}
 ---

@@ -34,7 +34,7 @@ metadata:
     {{- include "ring-daemon.nodeLabels" . | nindent 4 }}
   {{- include "ring-daemon.keepStore" (dict "chart" . "installed" (lookup "apps/v1" "DaemonSet" .Release.Namespace (include "ring-daemon.name" .))) }}
   annotations:
-    ring-daemon/table-log: {{ include "ring-daemon.hasTableLog" . | quote }} # an upgrade keeps it
+    ring-daemon/table-log: "true" # so that the chart of 0.11.0 sets table_log if you go back to it
   {{- with include "ring-daemon.etcdKey" . }}
     ring-daemon/etcd-key: {{ quote . }} # an upgrade must keep it
   {{- end }}
