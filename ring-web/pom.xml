@@ -94,6 +94,7 @@
         <targetPath>io/ringdaemon/web/page/docs</targetPath>
         <includes>
           <include>README.md</include>
+          <include>CHANGELOG.md</include>
           <include>LICENSE</include>
           <include>docs/**</include>
           <include>clients/README.md</include>

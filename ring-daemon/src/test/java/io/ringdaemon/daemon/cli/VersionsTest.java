@@ -65,14 +65,24 @@ class VersionsTest {
   }
 
   @Test
-  void onlyThePageOnUpgradesHasTheCommitsOfReleases() throws IOException {
-    Map<String, String> pages = files("README.md|docs/(?!dev/).*\\.md");
-    String upgrades = pages.remove("docs/upgrades.md");
-    List<String> commits = commits();
-    for (String commit : commits) {
-      assertThat(upgrades)
-          .contains("| 0.%d.0 | %s |".formatted(commits.indexOf(commit) + 1, commit));
-      assertThat(pages.keySet()).noneMatch(page -> pages.get(page).contains(commit));
+  void theChangelogHasASectionForEachReleaseAndForTheNext() throws IOException {
+    int next = commits().size() + 1;
+    List<String> expected = new ArrayList<>(List.of("0.%d.0 (unreleased)".formatted(next)));
+    for (int release = next - 1; release > 0; release--) {
+      expected.add("0.%d.0".formatted(release));
+    }
+
+    assertThat(Files.readAllLines(ROOT.resolve("CHANGELOG.md")))
+        .filteredOn(line -> line.startsWith("## "))
+        .map(heading -> heading.replaceAll("^## | \\(level \\d+\\)$", ""))
+        .containsExactlyElementsOf(expected);
+  }
+
+  @Test
+  void pagesNameReleasesByTheirNumbersAndNotByTheirCommits() throws IOException {
+    Map<String, String> pages = files("(README|CHANGELOG|docs/.*)\\.md");
+    for (String commit : commits()) {
+      assertThat(pages.keySet()).as(commit).noneMatch(page -> pages.get(page).contains(commit));
     }
   }
 }
