@@ -2,10 +2,13 @@ package io.ringdaemon.daemon.assembly;
 
 import static io.ringdaemon.daemon.assembly.ReleasedDataTest.assertContains;
 import static io.ringdaemon.daemon.assembly.ReleasedDataTest.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.harness.StoreProcess;
+import io.ringdaemon.store.etcd.EtcdServer;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -14,10 +17,13 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -42,6 +48,10 @@ import tools.jackson.databind.json.JsonMapper;
  * workers of a pool have crashed there, and the fourth is held back.
  *
  * <p>Commit 93f05677 wrote {@code released/etcd-ids}, with the label of {@code released/etcd}.
+ *
+ * <p>The release 0.11.0 wrote {@code released/some-logs} like {@code released/logs}, but "two" ran
+ * without {@code table_log}. It wrote {@code released/etcd-history} like {@code released/etcd},
+ * with jobs as entries, while another host had the maintenance.
  */
 @Tag("slow")
 final class ReleasedTablesTest {
@@ -53,9 +63,10 @@ final class ReleasedTablesTest {
 
   @TempDir Path folder;
 
-  @Test
-  void changesInLogsAndALimitedAccountAreRestored() throws Exception {
-    try (ReleasedHosts hosts = new ReleasedHosts("logs", folder)) {
+  @ParameterizedTest
+  @ValueSource(strings = {"logs", "some-logs"})
+  void changesInLogsAndALimitedAccountAreRestored(String saved) throws Exception {
+    try (ReleasedHosts hosts = new ReleasedHosts(saved, folder)) {
       VOTERS.forEach(hosts::start);
       for (String host : VOTERS) { // the tables are more than 400 days old: see docs/data.md
         eventually(() -> assertThat(files(host, "*.hold")).hasSize(5));
@@ -80,19 +91,19 @@ final class ReleasedTablesTest {
 
   /** The daemon's copies of the tables could hide that it can't read those in the store. */
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void theKeysOfEtcdAreRead(boolean withCopies) throws Exception {
-    assertKeysAreRead("etcd", withCopies);
+  @CsvSource({"etcd, true", "etcd, false", "etcd-history, true", "etcd-history, false"})
+  void theKeysOfEtcdAreRead(String saved, boolean withCopies) throws Exception {
+    assertKeysAreRead("etcd", saved, withCopies);
   }
 
   @Test
   void theKeysOfConsulAreRead() throws Exception {
-    assertKeysAreRead("consul", /* withCopies= */ false);
+    assertKeysAreRead("consul", "consul", /* withCopies= */ false);
   }
 
-  private void assertKeysAreRead(String kind, boolean withCopies) throws Exception {
+  private void assertKeysAreRead(String kind, String saved, boolean withCopies) throws Exception {
     try (StoreProcess store = StoreProcess.start(kind, folder);
-        ReleasedHosts hosts = new ReleasedHosts(kind, folder)) {
+        ReleasedHosts hosts = new ReleasedHosts(saved, folder)) {
       putKeys(hosts, store);
       start(hosts, store, withCopies);
       assertAllIsKept(hosts);
@@ -100,12 +111,13 @@ final class ReleasedTablesTest {
     }
   }
 
-  @Test
-  void aSnapshotIsInspectedAndRestoredIntoAnEmptyCluster() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"../logs/", "../some-logs/"})
+  void aSnapshotIsInspectedAndRestoredIntoAnEmptyCluster(String saved) throws Exception {
     try (StoreProcess store = StoreProcess.start("etcd", folder);
         ReleasedHosts hosts = new ReleasedHosts("etcd", folder)) {
-      String file = hosts.saved.resolve("../logs/cluster.snap").toString();
-      assertContains("inspect", snapshot("inspect", file), hosts.read("../logs/inspect.json"));
+      String file = hosts.saved.resolve(saved + "cluster.snap").toString();
+      assertContains("inspect", snapshot("inspect", file), hosts.read(saved + "inspect.json"));
 
       start(hosts, store, /* withCopies= */ false);
       restore(hosts, file);
@@ -117,7 +129,7 @@ final class ReleasedTablesTest {
       assertThat(keys.at("/0/Flags").asInt()).isEqualTo(7);
       // The ETag of a list stands for all its names and data.
       for (String pool : List.of(POOL, "/api/v1/pools/streams")) {
-        JsonNode etag = hosts.read("../logs/answers.json").path(pool).required("etag");
+        JsonNode etag = hosts.read(saved + "answers.json").path(pool).required("etag");
         eventually(() -> assertContains(pool, hosts.ask("GET", pool, 200).path("etag"), etag));
       }
     }
@@ -169,19 +181,64 @@ final class ReleasedTablesTest {
         ReleasedHosts hosts = new ReleasedHosts("etcd", folder)) {
       Files.copy(
           hosts.saved.resolve("../etcd-ids/etcd-clusters"), data("one").resolve("etcd-clusters"));
-      pointAt(store);
+      pointAt(store.address());
       hosts.start("one");
 
-      eventually(
-          () ->
-              assertThat(hosts.ask("GET", "/api/v1/health", 200).toString())
-                  .contains("store_foreign", "but the store has a63918c170c694d9"));
+      awaitProblem(hosts, "store_foreign", "but the store has a63918c170c694d9");
     }
   }
 
-  private void pointAt(StoreProcess store) throws IOException {
+  @Test
+  void aMaintenanceInEtcdStillHolds() throws Exception {
+    try (StoreProcess store = StoreProcess.start("etcd", folder);
+        ReleasedHosts hosts = new ReleasedHosts("etcd-history", folder)) {
+      putKeys(hosts, store);
+      start(hosts, store, /* withCopies= */ false);
+
+      awaitProblem(hosts, "two isn't back from its maintenance");
+    }
+  }
+
+  /**
+   * This etcd has the saved ID and endpoint, so only its lower revision gives it away. A second
+   * endpoint is silent, or the daemon would accept a restore at once.
+   */
+  @Test
+  void theSavedRevisionOfEtcdKeepsAnEmptyMemberOut() throws Exception {
+    String peer =
+        "http://127.0.0.1:27991"; // the ID is made from it; nothing listens or calls there
+    String[] sameId = {"--initial-advertise-peer-urls=" + peer, "--initial-cluster=t=" + peer};
+    try (EtcdServer etcd = EtcdServer.start(folder, sameId);
+        ReleasedHosts hosts = new ReleasedHosts("etcd-history", folder)) {
+      Path file = data("one").resolve("etcd-clusters");
+      String lines =
+          Files.readString(file)
+              .split("\n", 2)[1]
+              .replace(word(SAVED_STORE), word(etcd.endpoint()));
+      CRC32C checksum = new CRC32C();
+      checksum.update(lines.getBytes(UTF_8));
+      Files.writeString(file, "%08x\n%s".formatted(checksum.getValue(), lines));
+      pointAt(etcd.endpoint() + "\", \"127.0.0.1:" + FreePorts.one());
+      hosts.start("one");
+
+      awaitProblem(hosts, "a63918c170c694d9 of the store, but lacks its latest changes");
+    }
+  }
+
+  /** An endpoint as the release writes it. */
+  private static String word(String endpoint) {
+    return Long.toHexString(
+        UUID.nameUUIDFromBytes(endpoint.getBytes(UTF_8)).getLeastSignificantBits());
+  }
+
+  private static void awaitProblem(ReleasedHosts hosts, String... words) {
+    eventually(
+        () -> assertThat(hosts.ask("GET", "/api/v1/health", 200).toString()).contains(words));
+  }
+
+  private void pointAt(String endpoint) throws IOException {
     Path config = folder.resolve("one/ring-daemon.yaml");
-    Files.writeString(config, Files.readString(config).replace(SAVED_STORE, store.address()));
+    Files.writeString(config, Files.readString(config).replace(SAVED_STORE, endpoint));
   }
 
   private void restore(ReleasedHosts hosts, String file) {
@@ -197,7 +254,7 @@ final class ReleasedTablesTest {
 
   private void start(ReleasedHosts hosts, StoreProcess store, boolean withCopies)
       throws IOException {
-    pointAt(store);
+    pointAt(store.address());
     if (!withCopies) {
       delete("one", "*");
     }
