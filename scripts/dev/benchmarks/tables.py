@@ -1,4 +1,4 @@
-"""Three voters with table_log. scripts/bench tables: the bytes of one change in tables of two sizes, and 10,000 jobs at rest.
+"""Three voters. scripts/bench tables: the bytes of one change in tables of two sizes, and 10,000 jobs at rest.
 
 Figures are sums over the daemons, less what they do at rest. "Sent" counts the connections between them. "Written" counts all else
 that they write, apart from HTTP. It includes snapshots and new logs only if one falls into the measured changes.

@@ -112,7 +112,7 @@ def has_one_leader_and_a_replica(host: Database) -> bool:
 def start_voters(hosts: list[Host]) -> None:
     ring = {"tokens_observe_period": "0s", "leader_election": {"voters": [f"{it.ip}:7946" for it in hosts], "patience": 4}}
     for host in hosts:
-        options = {"data_dir": f"{host.data}/ring", "table_log": True, "locks": {"enabled": True, "strong": True}, "rings": {"default": ring}}
+        options = {"data_dir": f"{host.data}/ring", "locks": {"enabled": True, "strong": True}, "rings": {"default": ring}}
         host.start_daemon(hosts, options)
 
 

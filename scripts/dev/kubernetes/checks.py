@@ -280,20 +280,14 @@ def reinstall(*arguments: str) -> None:
     until("there is a leader, which deletes it", lambda: not attempt(*remove).returncode)  # a pool without workers isn't healthy
 
 
-def config_maps() -> list[object]:
-    """Only the chart of 9f43d5e8 makes one."""
-    return [it["data"] for it in get("configmaps", "--selector=app.kubernetes.io/part-of")["items"]]
-
-
 def check_upgrade() -> None:
     """A cluster from the released chart upgrades with its pools, and its released clients lose nothing."""
     clear()
     released = Path(os.environ["RELEASED"]) / "docs/kubernetes/chart"
     output(upgrade(chart=released, image="released"))
     start_applications("released")
-    began, before, config = now(), secret(), config_maps()
+    began, before = now(), secret()
     output(helm("upgrade", "ring-daemon", str(CHART), "--reuse-values", "--set=image=ring-daemon:current"))
-    check(config_maps() == config, "the old pods keep their ConfigMap, if they have one")
     roll_out()
     nothing_stopped(began)
     check(secret() == before and secret("ring-daemon-client", "shop")["worker.token"] == before["worker.token"], "the secrets are the same")
@@ -303,8 +297,6 @@ def check_upgrade() -> None:
         time.sleep(20)  # longer than the lease that the clients ask for
     roll_out()
     nothing_stopped(began)
-    output(upgrade())
-    check(not config_maps(), "the next upgrade removes the ConfigMap")
     output(upgrade(chart=released, image="released"))
     roll_out()
     nothing_stopped(began)

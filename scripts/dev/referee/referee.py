@@ -12,13 +12,7 @@ import time
 from network import begin
 from referee_alarms import BY_EVENT
 from referee_cluster import BrokenPromise, Cluster, Setup, say
-from referee_events import (
-    CLOCK_EVENTS,
-    LONG_ABSENCE,
-    LOSING_SETTINGS,
-    Events,
-    draw_items,
-)
+from referee_events import CLOCK_EVENTS, LONG_ABSENCE, Events, draw_items
 from referee_history import History
 from referee_store import Consul, Etcd
 from referee_store_events import StoreEvents
@@ -55,16 +49,11 @@ def main() -> None:
     if hosts != 3 and (options.locks or options.fallbacks):
         parser.error("the rules for --locks and --fallbacks need voters, so leave out --two-hosts and --five-hosts")
 
-    def may_draw(names: set[str]) -> bool:
-        return bool(names.intersection(options.events) if options.events else names.difference(options.without))
-
-    own_clocks = may_draw(CLOCK_EVENTS)
-    stale_reads = bool(options.store) and may_draw({"move-jobs", "older-daemon"})
+    own_clocks = bool(CLOCK_EVENTS.intersection(options.events) if options.events else CLOCK_EVENTS.difference(options.without))
     store = {"etcd": Etcd(options.current_etcd, options.tls), "consul": Consul()}.get(options.store)
     has_voters = hosts == 3 and not store
     setup = Setup(
-        hosts, options.patience, has_voters, store, options.fallbacks, options.locks, own_clocks, options.defaults, options.weights, stale_reads,
-        options.one_endpoint,
+        hosts, options.patience, has_voters, store, options.fallbacks, options.locks, own_clocks, options.defaults, options.weights, options.one_endpoint
     )
     chance, cluster = random.Random(options.seed), Cluster(setup)
     events = StoreEvents(cluster, chance, store) if store else Events(cluster, chance)
@@ -75,8 +64,6 @@ def main() -> None:
         parser.error(f"no event {', '.join(unknown)}; there are: {' '.join(by_name)}")
     if without_alarms := by_name.keys() - BY_EVENT.keys():
         parser.error(f"alarms.txt lacks the events {' '.join(without_alarms)}")
-    if options.weights:
-        options.without += LOSING_SETTINGS
     begin("go", "node", "javac", "su", "tc", "strace", *(["etcd", "etcdctl", "openssl"] if options.store == "etcd" else []), own_clocks=own_clocks)
     say(f"seed {options.seed}")
     done = []

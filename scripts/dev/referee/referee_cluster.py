@@ -20,7 +20,7 @@ from typing import Any, NamedTuple
 from network import FOLDER, Host
 from referee_alarms import Circumstances, wrong_alarms
 from referee_errors import passing_refusal, unexpected_exceptions
-from referee_host import PROGRAMS, RefereeHost, build_programs, lock_clients
+from referee_host import LOCK_CLIENTS, PROGRAMS, RefereeHost, build_programs
 from referee_rules import MERGE_TIME, STOP_TIME, Line, Rules, Work
 from referee_store import Store
 
@@ -71,7 +71,6 @@ class Setup(NamedTuple):
     has_own_clocks: bool
     has_defaults: bool
     has_weights: bool
-    has_stale_reads: bool  # a release will run that ignores locks.strong in a store
     has_one_endpoint: bool  # each daemon knows only one member of etcd
 
     @property
@@ -96,7 +95,6 @@ class Cluster:
         self.damaged: dict[Path, bool] = {}  # the files that the referee has damaged, and whether a warning is still due
         self._outvoted: Collection[RefereeHost] = ()  # the hosts whose later tables the others may have replaced
         self._was_restored = False
-        self.had_older_leader = False  # which has dropped the settings of the pool
         self._losses = ""  # what the warnings have named
         self._raised: set[str] = set()  # the codes of this event's warnings
         self._fresh: set[str] = set()  # the same without the LASTING warnings
@@ -195,7 +193,7 @@ class Cluster:
         return members[int(host.ip.split(".")[-1]) % len(members)]
 
     def run_programs(self, host: RefereeHost) -> None:
-        for name, command in (PROGRAMS | lock_clients(self.setup.has_stale_reads) if self.setup.has_locks else PROGRAMS).items():
+        for name, command in (PROGRAMS | LOCK_CLIENTS if self.setup.has_locks else PROGRAMS).items():
             host.run_program(name, command)
 
     def edit(self, host: RefereeHost, items: Items) -> None:
@@ -452,7 +450,6 @@ class Cluster:
         self.wait_out(lambda: self._follow_warnings() or self._resting(since) or next(filter(None, map(self._fault_of, self.hosts)), ""))
         check_logs()
         self.damaged, self._outvoted, self._was_restored, self._losses = {}, (), False, ""
-        self.had_older_leader = False
         with self._rules_lock:
             now = time.time()
             self.rules.expected = {name: min(since, now) for name, since in self.rules.expected.items()}
@@ -489,8 +486,7 @@ class Cluster:
         """Only if a warning names the file."""
         table, kind = KEPT_FILE.findall(file.name)[0]
         table = table.removesuffix(".log")  # a snapshot and its log are set aside together
-        may_be_undone = self.setup.can_split or self.had_older_leader
-        is_explained = {"damaged": host.data / table in self.damaged, "replaced": host in self._outvoted, "undone": may_be_undone}
+        is_explained = {"damaged": host.data / table in self.damaged, "replaced": host in self._outvoted, "undone": self.setup.can_split}
         if not is_explained[kind]:
             raise BrokenPromise(f"{host.name} has set aside {file.name}, which no fault explains")
         warnings = " ".join(text for text in map(json.dumps, self.warnings_of(host)) if file.name in text)
@@ -533,11 +529,9 @@ class Cluster:
         return self._note(warnings_in(host.get("/health")))
 
     def _note(self, warnings: list[Any]) -> list[Any]:
-        """The problems of older releases have no code."""
-        coded = [it for it in warnings if "code" in it]
         with self._rules_lock:
-            self._raised.update(it["code"] for it in coded)
-            self._fresh.update(it["code"] for it in coded if not self._is_lasting(it["what"]))
+            self._raised.update(it["code"] for it in warnings)
+            self._fresh.update(it["code"] for it in warnings if not self._is_lasting(it["what"]))
         return warnings
 
     @staticmethod

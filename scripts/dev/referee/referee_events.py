@@ -34,10 +34,6 @@ MAX_VALUE = 512 << 10
 MAX_SMALL_KEYS = 2_500  # more than fit beside six of the largest values
 LOG_RECORD_HEAD = 16
 LOAD_SECONDS = 600
-LAST_WITHOUT_STRONG_LOCKS = "9f43d5e8"
-LAST_WITHOUT_POOL_SETTINGS = "a55a00f5"
-# These take hosts back to an older release while the pool runs, which loses its settings.
-LOSING_SETTINGS = ["older-leader", "move-jobs", "older-daemon"]
 LONG_ABSENCE = "long-absence"
 CLOCK_EVENTS = {"clock-ahead", "clock-behind", LONG_ABSENCE}
 PURGE_SECONDS = 65  # within which each daemon drops its expired tombstones
@@ -51,11 +47,9 @@ def draw_items(chance: random.Random, count: int = 15) -> Items:
     return {f"camera-{it}": f"rtsp://camera/{chance.randrange(2)}" if with_data else "" for it in chance.sample(range(count + 5), count)}
 
 
-def release(commit: str = "") -> str:
-    """The launcher of that release, by default of the latest."""
-    released = ROOT / "scripts/dev/released"
-    commit = commit or subprocess.check_output([released, "--list"], text=True).split()[-1]
-    return subprocess.check_output([released, commit], text=True).strip()
+def last_release() -> str:
+    """Its launcher."""
+    return subprocess.check_output([ROOT / "scripts/dev/released"], text=True).strip()
 
 
 @contextmanager
@@ -111,7 +105,6 @@ class Events:
             "deploy": self.deploy,
             "resign": self.resign,
             "upgrade": self.upgrade,
-            "switch-log": self.switch_log,
             "drain": self.drain,
             "rotate": self.rotate,
             "add-ring": self.add_ring,
@@ -141,24 +134,17 @@ class Events:
             self.by_name["block-calls"] = self.block_calls
         if cluster.setup.has_voters:
             self.by_name |= {"replace-voter": self.replace_host, "wipe-two": self.wipe_two}
-        if cluster.setup.has_voters and cluster.setup.has_weights:
-            self.by_name["drop-pause"] = self.drop_pause
         if cluster.setup.has_weights:
             self.by_name["reweigh"] = self.reweigh
         if cluster.setup.has_locks:
             self.by_name["cut-holder"] = self.cut_holder
         else:  # a lock that is held from a host keeps it from a safe drain
             self.by_name |= {"maintenance": self.maintenance, "overdue": self.overdue}
-        if cluster.setup.has_voters and cluster.setup.has_locks and not cluster.setup.has_fallbacks:
-            self.by_name["older-leader"] = self.older_leader
 
     def draw(self, left_out: list[str]) -> Iterator[str]:
         """All events in random order, again and again."""
         while True:
             positions = {name: self._chance.random() / (3 if name in self._early else 1) for name in self.by_name}
-            if "older-leader" in positions:  # see older_leader()
-                for later in ("add-ring", "fill"):
-                    positions["older-leader"], positions[later] = sorted([positions["older-leader"], positions[later]])
             for name in sorted(positions.keys() - left_out, key=positions.__getitem__):
                 yield name
                 if self._cluster.setup.has_weights:
@@ -619,50 +605,10 @@ class Events:
 
     def upgrade(self) -> None:
         """Takes the hosts back to the latest release, and upgrades them again."""
-        for launcher in (release(), PROGRAM):
+        for launcher in (last_release(), PROGRAM):
             for host in self._rollout():
-                host.launcher = launcher  # the latest release knows all options
+                host.launcher = launcher
                 host.restart_daemon()
-
-    def switch_log(self) -> None:
-        """Turns table_log off and on again. Every second daemon is killed, so that its next life finds the logs."""
-        for has_log in (False, True):
-            for host in self._rollout():
-                host.set_log(has_log)
-                host.stop("daemon", self._chance.choice([signal.SIGUSR1, signal.SIGKILL]))
-                host.run_daemon()
-
-    def older_leader(self) -> None:
-        """One host goes back to a release without strong locks, and leads. It must not grant locks by itself."""
-        if self._cluster.added_rings:
-            say("  is left out: that release would move the pools to the added ring")
-            return
-        if self._filled:
-            say("  is left out: beside full tables, that release has no memory left for the ring")
-            return
-        host = self._victim()
-        self._cluster.rules.without_due_times.add(time.time())
-        host.stop("patroni")  # an older daemon answers reads with what it knows, and says "advisory"
-        del host.commands["patroni"]
-        host.set_launcher(release(LAST_WITHOUT_STRONG_LOCKS), knows_strong_locks=False)
-        host.restart_daemon()
-        self._make_leader(host)
-        status, _ = host.request("PUT", "/v1/kv/alone", "x", timeout=30, prefix="")
-        if status == 200 and host.request("GET", "/leader", prefix="")[0] == 200:
-            raise BrokenPromise(f"{host.name} runs an older release, and has changed strong locks")
-        say(f"  {host.name} leads, and answers a write with {status}")
-        host.set_launcher(PROGRAM)
-        host.restart_daemon()
-        self._cluster.wait_out(lambda: "" if host.is_ready() else f"{host.name} isn't ready")
-        self._cluster.run_programs(host)
-
-    def _make_leader(self, host: RefereeHost) -> None:
-        def follows() -> str:
-            if host.is_ready() and host.request("GET", "/leader", prefix="")[0] != 200:
-                host.command("resign", "default")
-            return "" if host.request("GET", "/leader", prefix="")[0] == 200 else f"{host.name} doesn't lead"
-
-        self._cluster.wait_out(follows)
 
     def reweigh(self) -> None:
         """With two items for each worker, so that the weights decide. A fault meets the moves."""
@@ -685,21 +631,6 @@ class Events:
             cluster.repair()
             cluster.await_pause()
         cluster.run(self._victim(), "pool", "cameras", "--resume")
-
-    def drop_pause(self) -> None:
-        """An older release leads while the pool is paused. The others must warn, and restore the pause when it is gone."""
-        cluster, older = self._cluster, self._victim()
-        newer = self._others(older)[0]
-        cluster.pause_pool(newer)
-        cluster.had_older_leader = True
-        older.set_launcher(release(LAST_WITHOUT_POOL_SETTINGS))
-        older.restart_daemon()
-        self._make_leader(older)
-        cluster.wait_out(lambda: "" if "the pause of the pool cameras" in str(cluster.warnings_of(newer)) else "no warning names the pause")
-        older.set_launcher(PROGRAM)
-        older.restart_daemon()
-        cluster.await_pause()
-        cluster.run(newer, "pool", "cameras", "--resume")
 
     def promote(self) -> None:
         for _ in range(3):

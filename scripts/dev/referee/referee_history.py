@@ -19,9 +19,8 @@ from network import FOLDER
 from referee_cluster import BALLAST, BrokenPromise, Cluster
 from referee_host import RefereeHost
 
-# These lose data on purpose, or run a release whose reads aren't strong.
-UNCHECKED = {"disaster", "wipe-two", "restore", "restore-without-one", "restore-in-blackout", "restore-without-copy"}
-UNCHECKED |= {"restore-new-id", "older-leader", "move-jobs", "older-daemon", "drop-pause"}
+# These lose data on purpose.
+UNCHECKED = {"disaster", "wipe-two", "restore", "restore-without-one", "restore-in-blackout", "restore-without-copy", "restore-new-id"}
 READS = ["get", "get", "list", "list", "watch"]
 CONDITIONAL_WRITES = ["cas", "txn", "delete-cas", "release"]
 KEY_VERBS = [*READS, *CONDITIONAL_WRITES, "put", "put", "delete", "acquire", "acquire"]

@@ -38,14 +38,10 @@ while sleep 1; do "$REFEREE_CONSUL" lock -shell=false referee/lock sh -c '"$0" c
 WORKERS = ("go", "work")  # those that exit if their pool is unknown at their start
 CROWD = ["python3", "-B", str(SOURCES / "crowd.py")]
 TABLES = ("jobs", "job-table", "pools", "elections", "large-pools", "pool-pieces", "strong-locks")
-
-
-def lock_clients(has_stale_reads: bool) -> dict[str, list[str]]:
-    consistency = "consistent" if has_stale_reads else "default"  # as in docs/patroni.md
-    return {
-        "consul": ["sh", "-c", CONSUL_LOCK, TASK],
-        "patroni": ["sh", "-c", 'exec "$REFEREE_PATRONI/bin/python" -B "$@"', "sh", str(SOURCES / "primary.py"), TASK, consistency],
-    }
+LOCK_CLIENTS = {
+    "consul": ["sh", "-c", CONSUL_LOCK, TASK],
+    "patroni": ["sh", "-c", 'exec "$REFEREE_PATRONI/bin/python" -B "$@"', "sh", str(SOURCES / "primary.py"), TASK],
+}
 
 
 def build_programs() -> None:
@@ -149,16 +145,6 @@ class RefereeHost(Host):
 
     def serve_locks(self) -> None:
         self._options.append("--set=locks.enabled=true")
-
-    def set_launcher(self, launcher: str, knows_strong_locks: bool = True) -> None:
-        option, without = "\nlocks:\n  strong: true\n", "\n# locks.strong\n"
-        self.launcher = launcher
-        self.set_log(launcher == PROGRAM)  # releases up to e8f87454 don't know the option
-        self.config.write_text(self.config.read_text().replace(*((without, option) if knows_strong_locks else (option, without))))
-
-    def set_log(self, has_log: bool) -> None:
-        option, without = "\ntable_log: true\n", "\n# table_log\n"
-        self.config.write_text(self.config.read_text().replace(*((without, option) if has_log else (option, without))))
 
     def set_store_options(self, has_them: bool) -> None:
         for name in ("health_from_mesh", "jobs_as_entries"):

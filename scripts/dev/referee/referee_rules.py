@@ -113,7 +113,7 @@ class Rules:
         self.longest_silent_rest = 0.0
         # Two hosts without voters don't hear each other, so each may do all work.
         self.splits = Periods()
-        # Daemons measure turns between starts, so they may repeat or drop a due time: older ones, and those with a wrong clock.
+        # Daemons may repeat or drop a due time, because their clock is wrong or a snapshot has been restored.
         self.without_due_times = Periods()
         # The daemons that run have lost their jobs, so they may repeat a turn.
         self.without_jobs = Periods()

@@ -71,7 +71,7 @@ class RulesTest(unittest.TestCase):
         self.write(14, "begin", 0, pid=3, work="report", asked=12)
         self.assert_violated("in the same period")
 
-    def test_a_due_time_runs_once_however_late_unless_an_older_daemon_decides(self) -> None:
+    def test_a_due_time_runs_once_however_late_unless_a_clock_is_wrong(self) -> None:
         self.rules.expect("report", Work(period=10, has_due_times=True), 0)
         self.write(19, "begin", 1, pid=1, work="report", asked=19)
         self.write(20, "begin", 2, pid=2, work="report", asked=20)

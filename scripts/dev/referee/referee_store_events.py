@@ -7,14 +7,13 @@ import time
 from collections.abc import Callable
 from functools import partial
 
-from network import PROGRAM, Host
+from network import Host
 from referee_cluster import BALLAST, BrokenPromise, Cluster, say
-from referee_events import Events, draw_items, release
+from referee_events import Events, draw_items
 from referee_host import RefereeHost
 from referee_store import Consul, Etcd, Store
 from waiting import until
 
-LAST_WITHOUT_JOB_ENTRIES = "a55a00f5"
 MAX_MOVE = 55  # seconds; less than the wait for another history, so that no daemon can have waited for that
 
 
@@ -30,7 +29,6 @@ class StoreEvents(Events):
             "full-store": self.full_store,
             "edit-store": self.edit_store,
             "move-jobs": self.move_jobs,
-            "older-daemon": self.older_daemon,
             "long-outage": self.long_outage,
             "restore": self.restore,
             "restore-without-one": self.restore_without_one,
@@ -51,26 +49,26 @@ class StoreEvents(Events):
             own["replace-token"] = partial(self.replace_token, store)
         self._early = {"fill", *own}
         self.by_name |= own | {"wipe-all": self.wipe_all, "replace-host": self.replace_host}
-        del self.by_name["upgrade"]  # move-jobs has the upgrade in a store
 
     def move_jobs(self) -> None:
-        """Folds the jobs, goes back to the release before the options, and upgrades again. A host fails during the move."""
+        """Folds the jobs into one value, and moves them to entries again. A host fails during the move."""
         cluster = self._cluster
         if self._filled and isinstance(self._store, Consul):
             say("  is left out: 10,000 jobs don't fit into one value")
             return
         for host in self._rollout():
-            restart(host, PROGRAM, has_options=False)
+            restart(host, has_options=False)
         cluster.run(self._victim(), "jobs", "--fold")
-        for host in [] if self._filled else self._rollout():  # that release can't keep up with full tables
-            restart(host, release(LAST_WITHOUT_JOB_ENTRIES), has_options=False)
         self._edit_without(None)
         cluster.await_work()
         for number, host in enumerate(self._rollout(), 1):
-            restart(host, PROGRAM, has_options=True)
+            restart(host, has_options=True)
             if number == len(cluster.hosts):
                 self._kill_leader_when_it_sees(host)
-        self.older_daemon()  # its warning proves the move
+        job = f"{BALLAST}-moved-{self._chance.randrange(1 << 30)}"
+        cluster.run(self._victim(), "job", job, "--every=24h", "--", "true")
+        cluster.wait_out(lambda: "" if any(f"/job-table/entries/{job}/" in it for it in self._store.list_keys()) else "a new job isn't an entry")
+        self._is_accepted(self._victim(), "DELETE", f"/jobs/{job}")
 
     def _kill_leader_when_it_sees(self, last: RefereeHost) -> None:
         def lacks_option() -> bool:
@@ -80,22 +78,6 @@ class StoreEvents(Events):
         self._kill(self._cluster.leading_host())
         self._cluster.pause(self._chance.uniform(1, 12))
         self._cluster.repair()
-
-    def older_daemon(self) -> None:
-        """One returns after the move. The others must name it, lead, and do all work."""
-        cluster = self._cluster
-        if self._filled:
-            say("  has no older daemon: that release can't keep up with full tables")
-            return
-        cluster.await_work()
-        older = self._victim()
-        say(f"  takes {older.name} back without a fold")
-        restart(older, release(LAST_WITHOUT_JOB_ENTRIES), has_options=False)
-        warning = f"entries in the store: {older.name}."
-        cluster.wait_out(lambda: next((f"{it.name} doesn't warn" for it in self._others(older) if warning not in str(cluster.warnings_of(it))), ""))
-        cluster.pause(25)
-        cluster.await_work(elsewhere={"lead": older})
-        restart(older, PROGRAM, has_options=True)
 
     def lose_member(self, fault: Callable[[Host], None]) -> None:
         """A follower and the leader, one after the other. Work must not rest, whatever the daemons say."""
@@ -396,8 +378,7 @@ class StoreEvents(Events):
         return ""
 
 
-def restart(host: RefereeHost, launcher: str, has_options: bool) -> None:
-    host.launcher = launcher
+def restart(host: RefereeHost, has_options: bool) -> None:
     host.set_store_options(has_options)
     host.restart_daemon()
 

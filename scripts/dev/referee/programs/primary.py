@@ -17,7 +17,7 @@ from patroni.dcs.consul import Consul  # type: ignore[import-not-found]
 from patroni.exceptions import DCSError  # type: ignore[import-not-found]
 from patroni.postgresql.mpp import get_mpp  # type: ignore[import-not-found]
 
-TASK, CONSISTENCY = sys.argv[1:]
+TASK = sys.argv[1]
 NAME = os.environ["REFEREE_HOST"]
 CONFIRMED = Path(os.environ["REFEREE_FOLDER"]) / "confirmed"  # has as many bytes as writes were confirmed
 TOKEN = Path(os.environ["RING_DAEMON_TOKEN_FILE"])
@@ -28,7 +28,7 @@ WATCHDOG = TIMES["ttl"] - TIMES["loop_wait"]  # seconds. The client renews its s
 class Primary:
     def __init__(self) -> None:
         self._token = TOKEN.read_text().strip()
-        consul = {"host": "127.0.0.1:7980", "token": self._token, "consistency": CONSISTENCY}
+        consul = {"host": "127.0.0.1:7980", "token": self._token}
         self._store = Consul({"scope": "referee", "name": NAME, **consul, **TIMES}, get_mpp({}))
         self._task: subprocess.Popen[bytes] | None = None
         signal.signal(signal.SIGALRM, lambda *_: self._demote())
@@ -37,7 +37,7 @@ class Primary:
         while True:
             if (token := TOKEN.read_text().strip()) != self._token:  # in a rotation, an operator edits Patroni's file and reloads it
                 self._token = token
-                self._store.reload_config({"consul": {"token": token, "consistency": CONSISTENCY}, **TIMES})
+                self._store.reload_config({"consul": {"token": token}, **TIMES})
             try:
                 self._step()
             except DCSError:
