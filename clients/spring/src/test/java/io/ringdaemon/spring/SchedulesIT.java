@@ -31,28 +31,21 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Three instances follow a regular and an uneven schedule on three voters, with late calls and
- * clocks 10 s apart. They begin with a released starter and are replaced one by one. Then the
- * leader's daemon is killed, {@code -Dschedules.rounds} times.
+ * clocks 10 s apart. They begin with the last release's starter and are replaced one by one. Then
+ * the leader's daemon is killed, {@code -Dschedules.rounds} times.
  */
 @Timeout(3_600)
 final class SchedulesIT {
-  private static final String RELEASE = "9f43d5e8";
   private static final Duration SOON = Duration.ofMinutes(3);
   private static final int ROUNDS = Integer.getInteger("schedules.rounds", 1);
   private static final int PERIOD = 20;
 
-  /**
-   * Each run prints its job, its instance's clock, and its epoch if the starter can tell it.
-   *
-   * <p>The released starter repeats a run if a call comes a turn after it. So until the deploy is
-   * over, calls are at most 2 s late: with the clocks, that stays below five sixths of the period.
-   */
+  /** Each run prints its job, its instance's clock, and its epoch. */
   private static final String APPLICATION =
       """
       package shop;
 
       import io.ringdaemon.spring.*;
-      import java.nio.file.*;
       import java.time.*;
       import java.util.Random;
       import org.springframework.boot.*;
@@ -65,7 +58,6 @@ final class SchedulesIT {
       @EnableScheduling
       public class Schedules {
         static Clock clock;
-        static Path deployed;
 
         @Bean
         ThreadPoolTaskSchedulerCustomizer wrongClock() {
@@ -86,16 +78,15 @@ final class SchedulesIT {
 
         @Scheduled(cron = "19/20 * * * * *")
         void holdTheOnlyThread() throws InterruptedException {
-          Thread.sleep(new Random().nextInt(Files.exists(deployed) ? 8_000 : 3_000));
+          Thread.sleep(new Random().nextInt(8_000));
         }
 
         static void print(String job) {
-          System.out.println(job + " " + clock.millis() + " " + EPOCH);
+          System.out.println(job + " " + clock.millis() + " " + CurrentRun.epoch());
         }
 
         public static void main(String[] args) {
           clock = Clock.offset(Clock.systemUTC(), Duration.ofSeconds(Long.parseLong(args[0])));
-          deployed = Path.of(args[1]);
           SpringApplication application = new SpringApplication(Schedules.class);
           application.setWebApplicationType(WebApplicationType.NONE);
           application.run(args);
@@ -166,9 +157,8 @@ final class SchedulesIT {
   void eachDueTimeHasOneRunOrASkipWithItsCause() throws Exception {
     cluster = new Cluster(folder);
     Hosts.start(cluster, 3, folder);
-    String released = application("released", releasedStarter(), "0");
-    String present =
-        application("present", System.getProperty("java.class.path"), "CurrentRun.epoch()");
+    String released = application("released", releasedStarter());
+    String present = application("present", System.getProperty("java.class.path"));
     cluster.settled(cluster.nodes, SOON);
     List<Service> old = List.of(start(0, released), start(1, released), start(2, released));
     for (Service service : old) {
@@ -185,7 +175,6 @@ final class SchedulesIT {
         until("the job runs during the deploy", () -> printed(regular, 1).size() > runs);
       }
     }
-    Files.createFile(folder.resolve("deployed"));
     long deployed = awaitRunsDueAfter(now() + 5);
 
     long end = deployed;
@@ -288,7 +277,6 @@ final class SchedulesIT {
             Map.of("RING_DAEMON_TOKEN_FILE", host.dataDir.resolve("worker.token").toString()),
             "shop.Schedules",
             Integer.toString(5 - 5 * number),
-            folder.resolve("deployed").toString(),
             "--ring-daemon.url=http://127.0.0.1:" + host.httpPort,
             "--ring-daemon.id=shop-" + services.size());
     services.add(service);
@@ -300,18 +288,23 @@ final class SchedulesIT {
   }
 
   /** Returns its class path. */
-  private String application(String name, String libraries, String epoch) throws IOException {
-    Guide.compile(folder.resolve(name), libraries, List.of(APPLICATION.replace("EPOCH", epoch)));
+  private String application(String name, String libraries) throws IOException {
+    Guide.compile(folder.resolve(name), libraries, List.of(APPLICATION));
     return folder.resolve(name) + File.pathSeparator + libraries;
   }
 
   /** The class path with the release's starter and client library, built from the git history. */
   private String releasedStarter() throws Exception {
-    Path root = Files.createDirectory(folder.resolve(RELEASE));
+    Path root = Files.createDirectory(folder.resolve("release"));
     Hosts.shell(
         root,
-        "git -C '%s' archive -o \"$PWD/sources.tar\" %s clients/spring/src/main ring-core/src/main && tar -xf sources.tar"
-            .formatted(System.getProperty("project.root"), RELEASE));
+        """
+        set -e
+        last=$('%1$s/scripts/dev/released' --list | tail -n 1)
+        git -C '%1$s' archive -o "$PWD/sources.tar" "$last" clients/spring/src/main ring-core/src/main
+        tar -xf sources.tar
+        """
+            .formatted(System.getProperty("project.root")));
     List<Path> present = new ArrayList<>();
     for (Class<?> type : List.of(RunOnce.class, Once.class)) {
       present.add(Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()));

@@ -2,7 +2,6 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.FreePorts;
 import io.ringdaemon.Sample;
 import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.cli.Outcome;
@@ -14,12 +13,10 @@ import io.ringdaemon.table.internal.Seal;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +26,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class JobsInStoreIT {
   private static final Duration SOON = Duration.ofMinutes(3);
-  private static final Path ROOT = Path.of(System.getProperty("project.root"));
   private static final String RING = "--set=rings.default.";
   private static final String VALUE = StoreProcess.PREFIX + "default/jobs";
 
@@ -39,13 +35,10 @@ class JobsInStoreIT {
 
   @TempDir Path folder;
 
-  private static List<String> options(StoreProcess store) {
-    return new ArrayList<>(store.settings().stream().map(it -> RING + "kvstore." + it).toList());
-  }
-
   private static DaemonProcess start(
       Cluster cluster, StoreProcess store, String name, boolean option) throws Exception {
-    List<String> options = options(store);
+    List<String> options =
+        new ArrayList<>(store.settings().stream().map(it -> RING + "kvstore." + it).toList());
     options.addAll(
         List.of(
             "--set=memberlist.join_through_store=true",
@@ -67,18 +60,14 @@ class JobsInStoreIT {
     }
   }
 
-  private static String ask(DaemonProcess node, String job, String wait) throws Exception {
+  private static String begin(DaemonProcess node, String job) throws Exception {
     HttpRequest request =
-        node.to("/api/v1/jobs/%s/begin?every=24h&wait=%s".formatted(job, wait))
+        node.to("/api/v1/jobs/%s/begin?every=24h&wait=60s".formatted(job))
             .timeout(SOON)
             .POST(HttpRequest.BodyPublishers.noBody())
             .build();
     HttpResponse<String> answer = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
     return answer.statusCode() + " " + answer.body();
-  }
-
-  private static String begin(DaemonProcess node, String job) throws Exception {
-    return ask(node, job, "60s");
   }
 
   private static void assertHadTurns(Cluster cluster, String... jobs) throws Exception {
@@ -138,64 +127,6 @@ class JobsInStoreIT {
       Commands.change(cluster.others(cluster.leader()).get(0), "jobs --fold");
       assertThat(isSealed(store)).isFalse();
       assertHadTurns(cluster, "job-1", "job-10", "job-2");
-    }
-  }
-
-  /** The first has no jobs. */
-  static List<String> releases() throws Exception {
-    return released("--list").lines().skip(1).toList();
-  }
-
-  private static String released(String argument) throws Exception {
-    Process process =
-        new ProcessBuilder(ROOT + "/scripts/dev/released", argument)
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).isZero();
-    return output.strip();
-  }
-
-  @ParameterizedTest
-  @MethodSource("releases")
-  @Tag("release")
-  @Tag("thorough")
-  void aReleaseLeavesTheSealAndTheLeadAloneAndUsesTheFoldedJobs(String release) throws Exception {
-    String launcher = released(release);
-    try (StoreProcess store = StoreProcess.start("etcd", folder);
-        Cluster cluster = EmbeddedDaemon.cluster(folder)) {
-      DaemonProcess mover = start(cluster, store, "present", true);
-      cluster.settled(cluster.nodes, SOON);
-      assertThat(begin(mover, "daily")).startsWith("200");
-      mover.terminate();
-      mover.end();
-      cluster.nodes.clear();
-
-      List<String> options = options(store);
-      options.add(RING + "num_tokens=16384"); // so it probably has the lowest
-      var older =
-          new DaemonProcess(
-              "older",
-              FreePorts.one(),
-              FreePorts.one(),
-              folder,
-              options,
-              command -> Stream.concat(Stream.of(launcher), command.stream().skip(1)).toList());
-      cluster.nodes.add(older);
-      cluster.until(SOON, "it leads alone", older::saysItLeads);
-      for (String job : List.of("daily", "other")) {
-        assertThat(ask(older, job, "1s")).startsWith("503").contains("is not a jobTable");
-      }
-      assertThat(isSealed(store)).isTrue();
-
-      DaemonProcess present = start(cluster, store, "present", false);
-      cluster.lasting(Duration.ofSeconds(8), "the present daemon leads", present::saysItLeads);
-      assertThat(present.page("/api/v1/health")).contains("entries in the store: older.");
-      assertThat(begin(present, "other")).startsWith("200");
-
-      Commands.change(present, "jobs --fold");
-      assertHadTurns(cluster, "daily", "other");
-      assertThat(begin(older, "third")).startsWith("200");
     }
   }
 }

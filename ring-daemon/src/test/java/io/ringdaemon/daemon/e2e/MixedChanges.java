@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
-import io.ringdaemon.daemon.harness.Requests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +15,8 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Confirmed changes in a cluster whose hosts change between a release and the present code. Each
- * step adds a strong key, an item, a run with a due time, and a term of a leader that uses its
+ * Confirmed changes in a cluster whose hosts change between the last release and the present code.
+ * Each step adds a strong key, an item, a run with a due time, and a term of a leader that uses its
  * fallbacks. Every daemon must show those of all steps.
  */
 final class MixedChanges implements AutoCloseable {
@@ -128,7 +127,7 @@ final class MixedChanges implements AutoCloseable {
 
   private static JsonNode ask(DaemonProcess node, String method, String path, String body)
       throws Exception {
-    return Requests.succeedAtAnyRelease(node.to(path), method, body);
+    return node.change(method, path, body);
   }
 
   @Override

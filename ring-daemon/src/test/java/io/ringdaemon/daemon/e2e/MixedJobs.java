@@ -15,7 +15,7 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Jobs in a cluster whose hosts change between a release and the present code.
+ * Jobs in a cluster whose hosts change between the last release and the present code.
  *
  * <ul>
  *   <li>The service {@code kept} runs under the released {@code job} all the time, like a process
@@ -28,9 +28,12 @@ final class MixedJobs implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final List<String> SERVICE_HOSTS = List.of("one", "two");
 
-  /** A file lock shows whether another command of the service still runs. */
+  /**
+   * A file lock shows whether another command of the service still runs. The lease is long, because
+   * on a busy machine a restart outlasts the default one.
+   */
   private static final String SERVICE =
-      "exec '%s' job %s %s -- sh -c 'exec 9>$JOB_NAME.lock; flock -n 9 || touch $JOB_NAME.twice;"
+      "exec '%s' job %s --lease=3m -- sh -c 'exec 9>$JOB_NAME.lock; flock -n 9 || touch $JOB_NAME.twice;"
           + " echo $JOB_EPOCH $$ >$JOB_NAME.run; exec sleep 3600'";
 
   private static final String CRON =
@@ -39,29 +42,23 @@ final class MixedJobs implements AutoCloseable {
   private final Cluster cluster;
   private final Path folder;
   private final Path released;
-  private final String lease; // the option, or nothing
   private final Programs programs;
   private final Map<String, Process> replaced = new HashMap<>();
 
   /** Host, state and exit code; the latest first. */
   private final List<String> runsOfNightly = new ArrayList<>();
 
-  /**
-   * With {@code hasLeases} the services get a long one. On a busy machine a restart outlasts the
-   * default, and a service that keeps losing its lease makes {@code status} fail.
-   */
-  MixedJobs(Cluster cluster, Path folder, Path released, boolean hasLeases) throws IOException {
+  MixedJobs(Cluster cluster, Path folder, Path released) throws IOException {
     this.cluster = cluster;
     this.folder = Files.createDirectory(folder.resolve("jobs"));
     this.released = released;
-    this.lease = hasLeases ? "--lease=3m" : "";
     this.programs = new Programs(cluster, this.folder);
   }
 
   /** Starts all jobs with the released program. */
   void start() throws IOException {
     for (String host : SERVICE_HOSTS) {
-      programs.start(cluster.node(host), SERVICE.formatted(released, "kept", lease));
+      programs.start(cluster.node(host), SERVICE.formatted(released, "kept"));
       replace(host, released);
     }
     assertThat(programs.run(cluster.node("one"), CRON.formatted(released, "", 7)))
@@ -81,7 +78,7 @@ final class MixedJobs implements AutoCloseable {
     }
     if (SERVICE_HOSTS.contains(host)) {
       replaced.put(
-          host, programs.start(cluster.node(host), SERVICE.formatted(program, "replaced", lease)));
+          host, programs.start(cluster.node(host), SERVICE.formatted(program, "replaced")));
     }
   }
 

@@ -14,8 +14,8 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The pool {@code cameras} and the ring {@code cache} in a cluster whose hosts change between a
- * release and the present code. Each has these two processes:
+ * The pool {@code cameras} and the ring {@code cache} in a cluster whose hosts change between the
+ * last release and the present code. Each has these two processes:
  *
  * <ul>
  *   <li>{@code kept} is the released command on the host "one", and nobody restarts it.
@@ -24,19 +24,20 @@ import tools.jackson.databind.JsonNode;
  *
  * The ring also has {@code library}: the present Python client, whatever its daemon's version.
  *
- * <p>If the release has elections, the same two also work in the large pool {@code streams}, and
- * stand for the ring's leader. The test itself leads the election {@code billing}.
+ * <p>The same two also work in the large pool {@code streams}, and stand for the ring's leader. The
+ * test itself leads the election {@code billing}.
  */
 final class MixedPools implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int ITEMS = 4;
+  private static final List<String> POOLS = List.of("cameras", "streams");
 
   /** A file lock shows whether another command still works on the item. */
   private static final String WORK =
       "exec '%s' work %s --id=%s --lease=3m -- sh -c 'exec 9>$POOL_ITEM.lock; flock -n 9 || touch twice;"
           + " echo $POOL_EPOCH $$ $POOL_DATA >$POOL_ITEM.run; exec sleep 3600'";
 
-  private static final String REGISTER = "exec '%s' register cache --id=%s %s -- sleep 3600";
+  private static final String REGISTER = "exec '%s' register cache --id=%s --lead -- sleep 3600";
 
   private static final String LIBRARY =
       "PYTHONPATH='%s/clients/python' exec python3 -B -c 'import ringdaemon, time;"
@@ -47,14 +48,10 @@ final class MixedPools implements AutoCloseable {
   private final Path released;
   private final Programs programs;
   private final List<Process> replaced = new ArrayList<>();
-  private final boolean hasElections;
-  private final List<String> pools;
   private long seen; // the last version of the election "billing"
   private long term; // the epoch in which the test leads it
 
-  MixedPools(Cluster cluster, Path folder, Path released, boolean hasElections) throws IOException {
-    this.hasElections = hasElections;
-    this.pools = hasElections ? List.of("cameras", "streams") : List.of("cameras");
+  MixedPools(Cluster cluster, Path folder, Path released) throws IOException {
     this.cluster = cluster;
     this.folder = Files.createDirectory(folder.resolve("pools"));
     this.released = released;
@@ -65,11 +62,9 @@ final class MixedPools implements AutoCloseable {
   void start() throws Exception {
     DaemonProcess one = cluster.node("one");
     create("cameras --count=" + ITEMS);
-    if (hasElections) { // data makes a pool large
-      Files.writeString(folder.resolve("streams.csv"), "name,port\na,1\nb,2\nc,3\nd,4\n");
-      create("streams --items=streams.csv");
-      term = cluster.await(LIMIT, "the test leads", this::renewTerm, epoch -> epoch > 0);
-    }
+    Files.writeString(folder.resolve("streams.csv"), "name,port\na,1\nb,2\nc,3\nd,4\n");
+    create("streams --items=streams.csv"); // data makes a pool large
+    term = cluster.await(LIMIT, "the test leads", this::renewTerm, epoch -> epoch > 0);
     startCommands(one, released, "kept");
     programs.start(one, LIBRARY.formatted(Programs.ROOT));
     replace("two", released);
@@ -85,11 +80,10 @@ final class MixedPools implements AutoCloseable {
   private List<Process> startCommands(DaemonProcess node, Path program, String id)
       throws IOException {
     List<Process> started = new ArrayList<>();
-    for (String pool : pools) {
+    for (String pool : POOLS) {
       started.add(programs.start(node, WORK.formatted(program, pool, id)));
     }
-    started.add(
-        programs.start(node, REGISTER.formatted(program, id, hasElections ? "--lead" : "")));
+    started.add(programs.start(node, REGISTER.formatted(program, id)));
     return started;
   }
 
@@ -98,7 +92,7 @@ final class MixedPools implements AutoCloseable {
     DaemonProcess node = cluster.node("three");
     String body = "{\"incarnation\": \"1\", \"seen\": %d, \"lease\": \"10m\"}".formatted(seen);
     String path = "/api/v1/elections/billing/candidates/test?wait=0s";
-    JsonNode answer = Requests.succeedAtAnyRelease(node.to(path), "POST", body);
+    JsonNode answer = node.change("POST", path, body);
     seen = answer.path("version").asLong(seen);
     return answer.at("/hold/leader").asLong(0);
   }
@@ -118,7 +112,7 @@ final class MixedPools implements AutoCloseable {
 
   void check() throws Exception {
     for (DaemonProcess node : cluster.nodes) {
-      for (String pool : pools) {
+      for (String pool : POOLS) {
         cluster.until(LIMIT, node.name + " shows both workers of " + pool, () -> works(node, pool));
       }
       cluster.until(
@@ -126,9 +120,7 @@ final class MixedPools implements AutoCloseable {
           node.name + " shows all registered processes",
           () -> serving(node, "cache").equals(List.of("kept", "library", "replaced")));
     }
-    if (hasElections) {
-      checkElections();
-    }
+    checkElections();
     assertThat(folder.resolve("twice")).as(cluster::logs).doesNotExist();
   }
 

@@ -15,8 +15,8 @@ import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 
 /**
- * Programs that follow a daemon's ring with the client libraries of a release. Each prints a line
- * with the addresses of the owners of some keys whenever that line changes. HAProxy answers a
+ * Programs that follow a daemon's ring with the client libraries of the last release. Each prints a
+ * line with the addresses of the owners of some keys whenever that line changes. HAProxy answers a
  * request with the address of its key's owner.
  */
 final class ReleasedClients implements AutoCloseable {
@@ -110,16 +110,12 @@ final class ReleasedClients implements AutoCloseable {
     this.programs = new Programs(cluster, this.folder);
   }
 
-  /** The Java and Python clients of a built checkout. */
-  void startJavaAndPython(Path checkout) throws IOException {
+  /** Starts the programs with the libraries of a built checkout. */
+  void start(Path checkout) throws IOException {
     Files.writeString(folder.resolve("Owners.java"), JAVA);
     start("Java", java(checkout, "Owners.java"));
     Files.writeString(folder.resolve("owners.py"), PYTHON);
     start("Python", python(checkout, "owners.py"));
-  }
-
-  /** The Go client and the Lua file of a checkout. */
-  void startGoAndLua(Path checkout) throws IOException {
     Files.writeString(folder.resolve("main.go"), GO);
     start("Go", go(checkout));
     int port = FreePorts.one();

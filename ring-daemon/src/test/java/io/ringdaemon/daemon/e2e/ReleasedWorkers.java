@@ -16,9 +16,9 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Programs that register in the ring {@code clients} and work in the pool of that name, with the
- * client libraries of a release. Each has its language as its ID, and prints the item and the epoch
- * of each task that it starts. If the release has elections, each first runs a job once, and leads
- * an election for a moment.
+ * client libraries of the last release. Each has its language as its ID, and prints the item and
+ * the epoch of each task that it starts. Each first runs a job once, and leads an election for a
+ * moment.
  */
 final class ReleasedWorkers implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(4); // Go may compile its library first
@@ -29,7 +29,11 @@ final class ReleasedWorkers implements AutoCloseable {
 
       public class Work {
         public static void main(String[] none) throws Exception {
-          %s
+          Once.run("java", java.time.Duration.ofHours(1), () -> System.out.println("once"));
+          try (Candidate me = Candidate.of("java").start()) {
+            while (!me.held()) Thread.sleep(100);
+            System.out.println("led");
+          }
           Registration.builder("clients").id("java").onHandover(change -> {}).register().ready();
           Worker.work("clients", item -> {
             System.out.println(item.name() + " " + item.epoch());
@@ -48,7 +52,11 @@ final class ReleasedWorkers implements AutoCloseable {
           while item.held():
               time.sleep(0.1)
 
-      %s
+      ringdaemon.once("python", lambda: print("once"), every=3600)
+      with ringdaemon.Leader("python") as me:
+          while not me.held():
+              time.sleep(0.1)
+          print("led")
       ringdaemon.register("clients", id="python", on_handover=lambda change: None).ready()
       ringdaemon.work("clients", task)
       """;
@@ -61,7 +69,16 @@ final class ReleasedWorkers implements AutoCloseable {
 
       func main() {
         ctx := context.Background()
-        %s
+        ringdaemon.Once(ctx, "go", 3600e9, func(context.Context) error {
+          fmt.Println("once")
+          return nil
+        }, ringdaemon.OnceOptions{})
+        term, resign := context.WithCancel(ctx)
+        ringdaemon.Lead(term, "go", func(context.Context, *ringdaemon.Term) error {
+          fmt.Println("led")
+          resign()
+          return nil
+        }, ringdaemon.LeadOptions{})
         me, err := ringdaemon.Register(ctx, "clients", ringdaemon.RegisterOptions{ID: "go"})
         if err != nil || me.Ready(ctx) != nil {
           log.Fatal("not ready: ", err)
@@ -92,38 +109,6 @@ final class ReleasedWorkers implements AutoCloseable {
       })();
       """;
 
-  private static final String JAVA_LEADS =
-      """
-      Once.run("java", java.time.Duration.ofHours(1), () -> System.out.println("once"));
-      try (Candidate me = Candidate.of("java").start()) {
-        while (!me.held()) Thread.sleep(100);
-        System.out.println("led");
-      }
-      """;
-
-  private static final String PYTHON_LEADS =
-      """
-      ringdaemon.once("python", lambda: print("once"), every=3600)
-      with ringdaemon.Leader("python") as me:
-          while not me.held():
-              time.sleep(0.1)
-          print("led")
-      """;
-
-  private static final String GO_LEADS =
-      """
-      ringdaemon.Once(ctx, "go", 3600e9, func(context.Context) error {
-        fmt.Println("once")
-        return nil
-      }, ringdaemon.OnceOptions{})
-      term, resign := context.WithCancel(ctx)
-      ringdaemon.Lead(term, "go", func(context.Context, *ringdaemon.Term) error {
-        fmt.Println("led")
-        resign()
-        return nil
-      }, ringdaemon.LeadOptions{})
-      """;
-
   private final Cluster cluster;
   private final DaemonProcess node;
   private final Path folder;
@@ -138,28 +123,23 @@ final class ReleasedWorkers implements AutoCloseable {
   }
 
   /** Starts the programs with the libraries of a built checkout. */
-  void start(Path checkout, boolean hasElections) throws Exception {
+  void start(Path checkout) throws Exception {
     Path nodeClient = checkout.resolve("clients/node");
-    String create = "ring-daemon pool clients --count=" + (Files.exists(nodeClient) ? 4 : 3);
+    String create = "ring-daemon pool clients --count=4";
     assertThat(Requests.run(node, () -> programs.run(node, create))).startsWith("0 ");
-    Files.writeString(folder.resolve("Work.java"), JAVA.formatted(hasElections ? JAVA_LEADS : ""));
-    Files.writeString(
-        folder.resolve("work.py"), PYTHON.formatted(hasElections ? PYTHON_LEADS : ""));
-    Files.writeString(folder.resolve("main.go"), GO.formatted(hasElections ? GO_LEADS : ""));
+    Files.writeString(folder.resolve("Work.java"), JAVA);
+    Files.writeString(folder.resolve("work.py"), PYTHON);
+    Files.writeString(folder.resolve("main.go"), GO);
     workers.put("java", programs.start(node, ReleasedClients.java(checkout, "Work.java")));
     workers.put("python", programs.start(node, ReleasedClients.python(checkout, "work.py")));
     workers.put("go", programs.start(node, ReleasedClients.go(checkout)));
-    if (Files.exists(nodeClient)) {
-      Files.writeString(folder.resolve("work.cjs"), NODE);
-      workers.put("node", programs.start(node, "exec node work.cjs '%s'".formatted(nodeClient)));
-    }
-    if (hasElections) {
-      for (Process program : workers.values()) {
-        cluster.until(
-            LIMIT,
-            "a released client has run a job and led",
-            () -> programs.output(program).lines().toList().containsAll(List.of("once", "led")));
-      }
+    Files.writeString(folder.resolve("work.cjs"), NODE);
+    workers.put("node", programs.start(node, "exec node work.cjs '%s'".formatted(nodeClient)));
+    for (Process program : workers.values()) {
+      cluster.until(
+          LIMIT,
+          "a released client has run a job and led",
+          () -> programs.output(program).lines().toList().containsAll(List.of("once", "led")));
     }
   }
 
@@ -219,11 +199,8 @@ final class ReleasedWorkers implements AutoCloseable {
     return starts;
   }
 
-  /**
-   * A drain succeeds. It names these programs unless their libraries report hand-overs, but never
-   * the released {@code register}, which moves no data.
-   */
-  void checkDrain(Path released, boolean reportHandovers) throws IOException {
+  /** A drain waits for the hand-overs of these programs, and succeeds. */
+  void checkDrain(Path released) throws IOException {
     DaemonProcess other = cluster.others(node).get(0);
     programs.start(
         other, "exec '%s' register clients --id=other -- sleep 3600".formatted(released));
@@ -236,13 +213,10 @@ final class ReleasedWorkers implements AutoCloseable {
                 && node.json("/api/v1/pools/clients").path("workers").size() > workers.size());
     String printed = programs.run(node, "ring-daemon drain");
     assertThat(programs.run(node, "ring-daemon drain --undo")).startsWith("0 ");
-    assertThat(printed).startsWith("0 ").doesNotContain("process kept ");
-    assertThat(printed.contains("may be turned off")).as(printed).isEqualTo(reportHandovers);
-    for (String id : workers.keySet()) {
-      assertThat(printed.contains(id + " of the ring clients doesn't report"))
-          .as(printed)
-          .isNotEqualTo(reportHandovers);
-    }
+    assertThat(printed)
+        .startsWith("0 ")
+        .contains("may be turned off")
+        .doesNotContain("process kept ", "doesn't report");
   }
 
   /** Deletes the pool, which would otherwise lack workers. That ends the programs. */

@@ -1,101 +1,84 @@
 package io.ringdaemon.daemon.e2e;
 
+import static io.ringdaemon.daemon.harness.Releases.PRESENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.Repeats;
-import io.ringdaemon.Sample;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.Releases;
 import io.ringdaemon.daemon.harness.Requests;
 import io.ringdaemon.store.etcd.EtcdServer;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Upgrades three daemons one by one from a release to the present code, and back. Releases after
- * version 1 run with voters and jobs. Those that have {@code init} also announce their restarts,
- * and exchange join tokens with the present code. Those that have pools also run workers and
- * registered processes, and those that have elections also candidates and a large pool. Those that
- * have strong locks also get {@link MixedChanges}, and change the version of all hosts at once.
- * Those that have table logs run with them, and those that have snapshots exchange these and the
- * pools in etcd with the present code; those with jobs as entries also these, and the settings of
- * pools. A later release can be given with {@code -Dreleased=FILE}: its archive or its launcher.
+ * Upgrades three daemons one by one from the last release to the present code, and back. Meanwhile
+ * they run {@link MixedJobs}, {@link MixedPools} and {@link MixedChanges}. The release's commands
+ * and libraries work with the upgraded daemons, and both versions read each other's join tokens and
+ * snapshots.
  */
 @Tag("slow")
 @Tag("release")
 class UpgradeIT {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final Path ROOT = Path.of(System.getProperty("project.root"));
+  static final String SET_ASIDE = "glob:**.{unused,corrupt,damaged,replaced}";
 
-  private static final Path PRESENT = ROOT.resolve("scripts/ring-daemon");
+  private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final List<String> HOSTS = List.of("one", "two", "three");
 
-  /** Commands with their exit codes. */
-  private static final Map<String, Integer> COMMANDS =
-      Map.of(
-          "status", 0,
-          "rings", 0,
-          "ring default", 0,
-          "partitions parts", 0,
-          "members", 0,
-          "owners default key", 0,
-          "owners nobody key", 1,
-          "leader default", 0,
-          "events default", 0,
-          "forget default nobody --yes", 1);
-
-  private static final Map<String, Integer> JOB_COMMANDS =
-      Map.of(
-          "jobs", 0,
-          "jobs nightly", 0,
-          "jobs nightly --resume", 0,
-          "jobs nobody", 1,
-          "drain --undo", 0);
-
-  private static final Map<String, Integer> POOL_COMMANDS =
-      Map.of(
-          "pool", 0,
-          "pool cameras", 0,
-          "pool cameras --add=0", 0,
-          "pool nobody", 1,
-          "ring cache", 0,
-          "owners cache key", 0,
-          "voters", 0);
-
-  private static final Map<String, Integer> ELECTION_COMMANDS =
-      Map.of(
-          "leader cache", 0,
-          "resign cache", 0,
-          "resign nobody", 1,
-          "pool streams", 0);
-
-  private static final Map<String, Integer> HISTORY_COMMANDS =
-      Map.of(
-          "events cameras", 0,
-          "events billing", 0,
-          "jobs hourly", 0,
-          "pool streams --export=-", 0,
-          "pool streams --count=1 --dry-run", 0);
+  /** Each line has an exit code and its command. */
+  private static final String COMMANDS =
+      """
+      0 drain --undo
+      0 events billing
+      0 events cameras
+      0 events default
+      0 jobs
+      0 jobs hourly
+      0 jobs nightly
+      0 jobs nightly --resume
+      0 leader cache
+      0 leader default
+      0 members
+      0 owners cache key
+      0 owners default key
+      0 partitions parts
+      0 pool
+      0 pool cameras
+      0 pool cameras --add=0
+      0 pool streams
+      0 pool streams --count=1 --dry-run
+      0 pool streams --export=-
+      0 resign cache
+      0 ring cache
+      0 ring default
+      0 rings
+      0 status
+      0 voters
+      1 forget default nobody --yes
+      1 jobs nobody
+      1 owners nobody key
+      1 pool nobody
+      1 resign nobody
+      """;
 
   /** What {@link #state} shows after {@link #change}. */
   private static final Pattern STORED =
@@ -115,205 +98,97 @@ class UpgradeIT {
   private final Map<String, Integer> gossipPorts = freePorts();
   private final Map<String, Integer> httpPorts = freePorts();
   private Path released;
-  private boolean hasJobsAndVoters;
-  private boolean hasInitAndRestarts;
-  private boolean hasPoolsAndRegistrations;
-  private boolean hasElectionsAndLargePools;
-  private boolean hasStamps;
-  private boolean hasStrongLocksAndHistory;
-  private boolean hasLogs;
-  private boolean hasSnapshotsAndStores;
-  private boolean hasEntriesAndSettings;
+
+  /** Where the cluster keeps its work. */
+  enum Setup {
+    VOTERS,
+    /** Without {@code table_log}, the release rewrites whole files. The present code ignores it. */
+    VOTERS_WITHOUT_LOGS,
+    ETCD
+  }
 
   private static Map<String, Integer> freePorts() {
     return HOSTS.stream().collect(Collectors.toMap(host -> host, host -> FreePorts.one()));
   }
 
-  /** A sample has only the newest release, from which most users upgrade. */
-  static List<String> releases() throws IOException {
-    String given = System.getProperty("released", "");
-    List<String> commits = List.copyOf(additions().keySet());
-    if (!given.isEmpty()) {
-      return List.of(given);
-    }
-    return Sample.isWhole() ? commits : List.of(commits.get(commits.size() - 1));
-  }
-
-  /** What each release has added, by commit, oldest first. */
-  private static Map<String, String> additions() throws IOException {
-    Map<String, String> additions = new LinkedHashMap<>();
-    Files.readAllLines(ROOT.resolve("scripts/dev/releases.txt")).stream()
-        .filter(line -> !line.startsWith("#"))
-        .map(line -> line.split(" +", 2))
-        .forEach(words -> additions.put(words[0], words[1]));
-    return additions;
-  }
-
-  /** Whether that release or an earlier one has added the feature. An archive has them all. */
-  private static boolean has(String release, String feature) throws IOException {
-    for (Map.Entry<String, String> added : additions().entrySet()) {
-      if (added.getValue().contains(feature)) {
-        return true;
-      }
-      if (added.getKey().equals(release)) {
-        assertThat(additions().values()).anyMatch(later -> later.contains(feature));
-        return false;
-      }
-    }
-    throw new AssertionError("no release has added " + feature);
-  }
-
-  private Path launcher(String release) throws Exception {
-    if (additions().containsKey(release)) {
-      return Path.of(run(ROOT.resolve("scripts/dev/released").toString(), release));
-    }
-    if (!release.endsWith(".tar.gz")) {
-      return Path.of(release);
-    }
-    Path unpacked = Files.createDirectory(folder.resolve("released"));
-    run("tar", "-xf", release, "--strip-components=1", "-C", unpacked.toString());
-    return unpacked.resolve("bin/ring-daemon");
-  }
-
-  /** What a program prints. */
-  private static String run(String... command) throws Exception {
-    return run(new ProcessBuilder(command));
-  }
-
-  private static String run(ProcessBuilder program) throws Exception {
-    Process process = program.redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(String.join(" ", program.command())).isZero();
-    return output.strip();
+  @BeforeEach
+  void build() throws Exception {
+    released = Releases.last();
   }
 
   @ParameterizedTest
-  @MethodSource("releases")
-  void hostsAreUpgradedAndDowngradedOneByOneAndNothingIsLost(String release) throws Exception {
-    released = launcher(release);
-    hasJobsAndVoters = has(release, "jobs");
-    hasInitAndRestarts = has(release, "init");
-    hasPoolsAndRegistrations = has(release, "pools");
-    hasElectionsAndLargePools = has(release, "elections");
-    hasStamps = has(release, "stamped voters");
-    hasStrongLocksAndHistory = has(release, "strong locks");
-    hasLogs = has(release, "table logs");
-    hasSnapshotsAndStores = has(release, "snapshots");
-    hasEntriesAndSettings = has(release, "jobs as entries");
+  @EnumSource(Setup.class)
+  void hostsAreUpgradedAndDowngradedOneByOneAndNothingIsLost(Setup setup) throws Exception {
     try (EtcdServer etcd = EtcdServer.start(folder);
         Cluster cluster = new Cluster(folder);
-        MixedJobs jobs = new MixedJobs(cluster, folder, released, hasInitAndRestarts);
+        MixedJobs jobs = new MixedJobs(cluster, folder, released);
         MixedChanges changes = new MixedChanges(cluster, folder);
-        MixedPools pools = new MixedPools(cluster, folder, released, hasElectionsAndLargePools)) {
+        MixedPools pools = new MixedPools(cluster, folder, released)) {
       for (String name : HOSTS) {
-        cluster.nodes.add(start(name, etcd, released));
+        cluster.addProcess(
+            released, name, httpPorts.get(name), gossipPorts.get(name), options(setup, etcd));
       }
       cluster.settled(cluster.nodes, LIMIT);
-      change(cluster);
       DaemonProcess first = cluster.node("one");
+      change(first);
       cluster.until(LIMIT, "all is stored", () -> STORED.matcher(state(first)).matches());
       String before = state(first);
       long epoch = first.epoch();
-      if (hasJobsAndVoters) {
-        jobs.start();
-        assertThat(first.dataDir.resolve("default.jobs")).as("jobs are in gossip").exists();
-      }
-      if (hasPoolsAndRegistrations) {
-        pools.start();
-      }
-      if (hasStrongLocksAndHistory) {
-        changes.start(cluster.node("two"), released);
-      }
+      jobs.start();
+      pools.start();
+      changes.start(cluster.node("two"), released);
 
       for (Path program : List.of(PRESENT, released)) {
-        for (String name : HOSTS) {
-          DaemonProcess replaced = cluster.node(name);
-          stop(cluster, replaced);
-          cluster.nodes.remove(replaced);
-          cluster.nodes.add(start(name, etcd, program));
+        for (DaemonProcess node : cluster.nodes) {
+          stop(cluster, node);
+          node.start(program);
           cluster.settled(cluster.nodes, LIMIT);
-          epoch = awaitState(cluster, before, epoch, name + " has changed to " + program);
-          if (program.equals(PRESENT)) {
-            anUpgradedDaemonShowsTheLevelsOfAll(cluster, cluster.node(name));
-            onlyADaemonWithoutSnapshotsBlocksARestore(cluster.node(name));
-          }
-          if (hasPoolsAndRegistrations) {
-            pools.replace(name, program);
-            pools.check();
-          } else if (program.equals(PRESENT)) {
-            onlyUpgradedDaemonsNoticeARegistration(cluster, HOSTS.indexOf(name) + 1);
-          }
-          if (hasJobsAndVoters) {
-            jobs.replace(name, program);
-            jobs.check(cluster.node(name), program);
-          }
-          if (hasStrongLocksAndHistory) {
-            changes.step(cluster.node(name));
-          }
-          if (hasLogs) {
-            Path log = cluster.node(name).dataDir.resolve("default.jobs.log");
-            cluster.until(LIMIT, name + " appends to a log", () -> Files.exists(log));
-          }
-          if (hasJobsAndVoters && program.equals(PRESENT)) {
-            votersChangeOnceAllKnowStamps(cluster, name);
+          epoch = awaitState(cluster, before, epoch, node.name + " has changed to " + program);
+          pools.replace(node.name, program);
+          pools.check();
+          jobs.replace(node.name, program);
+          jobs.check(node, program);
+          changes.step(node);
+          if (setup != Setup.ETCD && program.equals(PRESENT)) {
+            Path log = node.dataDir.resolve("default.jobs.log");
+            cluster.until(LIMIT, node.name + " appends to a log", () -> Files.exists(log));
+            changeVoters(cluster, "remove");
+            changeVoters(cluster, "add");
           }
         }
-        if (program.equals(PRESENT)) {
+        if (setup == Setup.VOTERS && program.equals(PRESENT)) {
           releasedCommandsWork(cluster);
           releasedClientsWork(cluster);
         }
       }
-      if (hasStrongLocksAndHistory) {
-        for (Path program : List.of(PRESENT, released, PRESENT)) {
-          replaceAll(cluster, etcd, program);
-          epoch = awaitState(cluster, before, epoch, "all have changed to " + program);
-          pools.check();
-          changes.step(cluster.node("one"));
-        }
+      for (Path program : List.of(PRESENT, released)) {
+        replaceAll(cluster, program);
+        epoch = awaitState(cluster, before, epoch, "all have changed to " + program);
+        pools.check();
+        changes.step(first);
       }
-    }
-    if (hasInitAndRestarts) {
-      joinTokensWorkInBothDirections();
-    }
-    if (hasSnapshotsAndStores) {
-      poolsInAStoreAndSnapshotsWorkInBothDirections();
-    }
-    if (hasInitAndRestarts && !hasEntriesAndSettings) {
-      theTokenOfAStoreAsksForALaterVersion();
     }
   }
 
   /** No peer keeps the tables meanwhile, so they must come from the other version's files. */
-  private void replaceAll(Cluster cluster, EtcdServer etcd, Path program) throws Exception {
+  private static void replaceAll(Cluster cluster, Path program) throws Exception {
     for (DaemonProcess node : cluster.nodes) {
       node.signal("USR1");
     }
     for (DaemonProcess node : cluster.nodes) {
       assertThat(node.end()).isZero();
     }
-    cluster.nodes.clear();
-    for (String name : HOSTS) {
-      cluster.nodes.add(start(name, etcd, program));
+    for (DaemonProcess node : cluster.nodes) {
+      node.start(program);
     }
     cluster.settled(cluster.nodes, LIMIT);
     for (DaemonProcess node : cluster.nodes) {
-      assertThat(node.dataDir)
-          .isDirectoryNotContaining("glob:**.{unused,corrupt,damaged,replaced}");
-    }
-  }
-
-  /** In the end the list is as it was, but stamped. The release must go on with that. */
-  private void votersChangeOnceAllKnowStamps(Cluster cluster, String upgraded) throws Exception {
-    if (hasStamps || upgraded.equals(HOSTS.get(HOSTS.size() - 1))) {
-      changeVoters(cluster, "remove", "\"done\"");
-      changeVoters(cluster, "add", "\"done\"");
-    } else {
-      changeVoters(cluster, "remove", "runs an older release");
+      assertThat(node.dataDir).isDirectoryNotContaining(SET_ASIDE);
     }
   }
 
   /** The API wants the request again while the change is under way. */
-  private void changeVoters(Cluster cluster, String verb, String expected) throws Exception {
+  private void changeVoters(Cluster cluster, String verb) throws Exception {
     DaemonProcess node = cluster.node(HOSTS.get(0));
     String body = "{\"%s\": [\"%s\"]}".formatted(verb, addresses().get(1));
     Callable<String> change =
@@ -321,75 +196,34 @@ class UpgradeIT {
             cluster.await(
                 LIMIT,
                 body + " is decided",
-                () ->
-                    Requests.succeedAtAnyRelease(
-                            node.to("/api/v1/rings/default/voters"), "POST", body)
-                        .toString(),
+                () -> node.change("POST", "/api/v1/rings/default/voters", body).toString(),
                 answer -> !answer.contains("\"waiting\""));
     // Without a leader, a change of voters is refused.
     Predicate<String> metNoLeader =
-        it -> !it.contains(expected) && assertDoesNotThrow(node::leader).isEmpty();
-    assertThat(Repeats.whileRefused(change, metNoLeader)).contains(expected);
+        it -> !it.contains("\"done\"") && assertDoesNotThrow(node::leader).isEmpty();
+    assertThat(Repeats.whileRefused(change, metNoLeader)).contains("\"done\"");
   }
 
-  /** The first {@code upgraded} hosts run the present code. */
-  private static void onlyUpgradedDaemonsNoticeARegistration(Cluster cluster, int upgraded)
-      throws Exception {
-    String path = "/api/v1/rings/registered";
-    put(cluster, path + "/registrations/a", "{\"incarnation\": \"1\", \"ttl\": \"10m\"}");
-    for (String name : HOSTS.subList(0, upgraded)) {
-      cluster.until(LIMIT, name + " knows the ring", () -> cluster.node(name).status(path) == 200);
-    }
-    for (String name : HOSTS.subList(upgraded, HOSTS.size())) {
-      DaemonProcess older = cluster.node(name);
-      cluster.until(LIMIT, name + " ignores the ring", () -> older.status(path) == 404);
-      assertThat(Files.readString(older.log)).doesNotContain("registered", "codec");
-    }
-  }
-
-  private void onlyADaemonWithoutSnapshotsBlocksARestore(DaemonProcess node) throws Exception {
-    boolean allHaveThem = hasSnapshotsAndStores || node.name.equals(HOSTS.get(HOSTS.size() - 1));
-    String check = "{\"action\": \"check\", \"transfer\": 1, \"last\": true}";
-    var answer = Requests.send(node.to("/api/v1/snapshot/rings"), "POST", check);
-    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(allHaveThem ? 200 : 422);
-  }
-
-  private static void anUpgradedDaemonShowsTheLevelsOfAll(Cluster cluster, DaemonProcess node) {
-    cluster.until(
-        LIMIT,
-        "every member has a protocol level and a plain version",
-        () ->
-            node.json("/api/v1/members")
-                    .path("members")
-                    .valueStream()
-                    .filter(member -> member.path("protocolLevel").isInt())
-                    .filter(member -> !member.path("version").asString().contains("+"))
-                    .count()
-                == HOSTS.size());
-  }
-
-  /** Announces a restart if the release can, and then waits until all others have understood it. */
-  private void stop(Cluster cluster, DaemonProcess node) throws Exception {
-    node.signal(hasInitAndRestarts ? "USR1" : "TERM");
+  /** Announces a restart, and waits until all others have understood that. */
+  private static void stop(Cluster cluster, DaemonProcess node) {
+    node.signal("USR1");
     assertThat(node.end()).isZero();
-    if (hasInitAndRestarts) {
-      for (DaemonProcess other : cluster.others(node)) {
-        cluster.until(
-            LIMIT,
-            other.name + " shows that " + node.name + " restarts",
-            () -> other.instance(node.name).orElseThrow().toString().contains("restarting"));
-      }
+    for (DaemonProcess other : cluster.others(node)) {
+      cluster.until(
+          LIMIT,
+          other.name + " shows that " + node.name + " restarts",
+          () -> other.instance(node.name).orElseThrow().toString().contains("restarting"));
     }
   }
 
   /**
    * The release begins a cluster, the present code joins it, and the release joins by that host.
    */
-  private void joinTokensWorkInBothDirections() throws Exception {
-    Path dirs = Files.createDirectory(folder.resolve("init"));
-    try (Cluster cluster = new Cluster(dirs)) {
+  @Test
+  void joinTokensWorkInBothDirections() throws Exception {
+    try (Cluster cluster = new Cluster(folder)) {
       for (String name : HOSTS) {
-        initAndStart(cluster, dirs, name, "--hosts=" + String.join(",", addresses()));
+        initAndStart(cluster, name, "--hosts=" + String.join(",", addresses()));
       }
       cluster.settled(cluster.nodes, LIMIT);
     }
@@ -402,14 +236,13 @@ class UpgradeIT {
   /**
    * "one" begins a cluster with {@code firstOption}. Each other host joins by the one before it.
    */
-  private void initAndStart(Cluster cluster, Path dirs, String name, String firstOption)
-      throws Exception {
+  private void initAndStart(Cluster cluster, String name, String firstOption) throws Exception {
     String program = programOf(name);
     Path token =
-        name.equals("one") ? Files.createFile(dirs.resolve("token")) : dirs.resolve("token");
-    Path dir = dirs.resolve(name);
+        name.equals("one") ? Files.createFile(folder.resolve("token")) : folder.resolve("token");
+    Path dir = folder.resolve(name);
     int httpPort = httpPorts.get(name);
-    run(
+    Releases.run(
         new ProcessBuilder(
                 program,
                 "init",
@@ -419,12 +252,14 @@ class UpgradeIT {
                 "--address=127.0.0.1:" + gossipPorts.get(name),
                 "--http-port=" + httpPort)
             .redirectInput(token.toFile()));
-    Files.writeString(token, run(program, "init", "--print-token", "--dir=" + dir));
+    Files.writeString(
+        token, Releases.run(new ProcessBuilder(program, "init", "--print-token", "--dir=" + dir)));
 
     List<String> command =
         List.of(program, "run", "--config.file=" + dir.resolve("ring-daemon.yaml"));
     DaemonProcess node =
-        new DaemonProcess(name, httpPort, gossipPorts.get(name), dirs, List.of(), usual -> command);
+        new DaemonProcess(
+            name, httpPort, gossipPorts.get(name), folder, List.of(), usual -> command);
     cluster.nodes.add(node);
     cluster.until(LIMIT, name + " runs", () -> node.status("/live") == 200);
   }
@@ -432,22 +267,20 @@ class UpgradeIT {
   /**
    * Each version in turn leads a ring in etcd alone, and the other one takes over what it wrote.
    */
-  private void poolsInAStoreAndSnapshotsWorkInBothDirections() throws Exception {
-    Path dirs = Files.createDirectory(folder.resolve("store"));
-    try (EtcdServer etcd = EtcdServer.start(dirs);
-        Cluster cluster = new Cluster(dirs)) {
+  @Test
+  void poolsInAStoreAndSnapshotsWorkInBothDirections() throws Exception {
+    try (EtcdServer etcd = EtcdServer.start(folder);
+        Cluster cluster = new Cluster(folder)) {
       for (String name : List.of("one", "two")) {
-        initAndStart(cluster, dirs, name, "--store=etcd://" + etcd.endpoint());
+        initAndStart(cluster, name, "--store=etcd://" + etcd.endpoint());
       }
       leaveAlone(cluster, cluster.node("one"));
       for (DaemonProcess writer : cluster.nodes) {
         String saved = "/api/v1/pools/saved-by-" + writer.name;
         String stored = "/api/v1/pools/stored-by-" + writer.name;
-        String list = "{\"items\": [{\"name\": \"gate\", \"data\": \"554\"}]}";
+        String list =
+            "{\"settings\": {\"joinDelay\": \"30s\"}, \"items\": [{\"name\": \"gate\", \"data\": \"554\"}]}";
         String job = "/api/v1/jobs/run-by-" + writer.name;
-        if (hasEntriesAndSettings) {
-          list = "{\"settings\": {\"joinDelay\": \"30s\"}, " + list.substring(1);
-        }
         operate(writer, "PUT", saved, list);
         snapshot(writer, "save");
         operate(writer, "DELETE", saved, "");
@@ -456,10 +289,8 @@ class UpgradeIT {
             operate(writer, "POST", job + "/begin?holder=a&every=24h&wait=30s", "")
                 .required("epoch");
         operate(writer, "POST", job + "/end?holder=a&exit_code=0&epoch=" + run, "");
-        if (hasEntriesAndSettings) {
-          String key = "collectors/default/job-table/entries/run-by-" + writer.name + "/entry";
-          cluster.until(LIMIT, "the job is an entry", () -> etcd.get(key).isPresent());
-        }
+        String key = "collectors/default/job-table/entries/run-by-" + writer.name + "/entry";
+        cluster.until(LIMIT, "the job is an entry", () -> etcd.get(key).isPresent());
 
         DaemonProcess reader = cluster.others(writer).get(0);
         leaveAlone(cluster, reader);
@@ -473,9 +304,7 @@ class UpgradeIT {
               LIMIT, reader.name + " shows " + pool, () -> reader.json(pool).has("items"));
           assertThat(operate(reader, "GET", pool, "").at("/items/0/data").asString(""))
               .isEqualTo("554");
-          if (hasEntriesAndSettings) {
-            assertThat(reader.json(pool).at("/settings/joinDelay").asString("")).isEqualTo("30s");
-          }
+          assertThat(reader.json(pool).at("/settings/joinDelay").asString("")).isEqualTo("30s");
         }
       }
     }
@@ -493,47 +322,23 @@ class UpgradeIT {
   private static JsonNode operate(DaemonProcess node, String method, String path, String body)
       throws Exception {
     String token = Files.readString(node.dataDir.resolve("operator.token")).strip();
-    return Requests.succeedAtAnyRelease(
-        node.to(path).header("Authorization", "Bearer " + token), method, body);
+    return Requests.succeed(node.to(path).header("Authorization", "Bearer " + token), method, body);
   }
 
   private void snapshot(DaemonProcess node, String action) throws Exception {
-    run(
-        programOf(node.name),
-        "snapshot",
-        action,
-        folder.resolve("cluster.snap").toString(),
-        "--request-timeout=1m",
-        "--token-file=" + node.dataDir.resolve("operator.token"),
-        "--url=http://127.0.0.1:" + node.httpPort);
-  }
-
-  private void theTokenOfAStoreAsksForALaterVersion() throws Exception {
-    Path dirs = Files.createDirectory(folder.resolve("init-store"));
-    try (EtcdServer etcd = EtcdServer.start(dirs)) {
-      String printed =
-          run(
-              PRESENT.toString(),
-              "init",
-              "--store=etcd://" + etcd.endpoint(),
-              "--dir=" + dirs.resolve("one"),
-              "--http-port=" + httpPorts.get("one"),
-              "--address=127.0.0.1:" + gossipPorts.get("one"));
-      Files.writeString(dirs.resolve("token"), printed);
-    }
-    Path answer = dirs.resolve("answer");
-    Process join =
-        new ProcessBuilder(released.toString(), "init", "--join", "--dir=" + dirs.resolve("two"))
-            .redirectInput(dirs.resolve("token").toFile())
-            .redirectError(answer.toFile())
-            .start();
-    assertThat(join.waitFor()).isEqualTo(2);
-    assertThat(answer).content().contains("needs a later version");
+    Releases.run(
+        new ProcessBuilder(
+            programOf(node.name),
+            "snapshot",
+            action,
+            folder.resolve("cluster.snap").toString(),
+            "--request-timeout=1m",
+            "--token-file=" + node.dataDir.resolve("operator.token"),
+            "--url=http://127.0.0.1:" + node.httpPort));
   }
 
   /** Waits until all nodes show {@code state} and a leader of {@code epoch} or a later one. */
-  private long awaitState(Cluster cluster, String state, long epoch, String when) {
-    String strength = hasJobsAndVoters ? "strong" : "advisory";
+  private static long awaitState(Cluster cluster, String state, long epoch, String when) {
     long latest = epoch;
     for (DaemonProcess node : cluster.nodes) {
       String what = "after %s, %s shows ".formatted(when, node.name);
@@ -541,9 +346,9 @@ class UpgradeIT {
       JsonNode leader =
           cluster.await(
               LIMIT,
-              what + "a leader that is " + strength,
+              what + "a strong leader",
               () -> node.json("/api/v1/rings/default/leader"),
-              it -> it.path("strength").asString("").equals(strength));
+              it -> it.path("strength").asString("").equals("strong"));
       assertThat(leader.path("epoch").asLong(0))
           .as(what + "an epoch")
           .isGreaterThanOrEqualTo(epoch);
@@ -556,52 +361,36 @@ class UpgradeIT {
     return HOSTS.stream().map(it -> "127.0.0.1:" + gossipPorts.get(it)).toList();
   }
 
-  private DaemonProcess start(String name, EtcdServer etcd, Path program) throws IOException {
+  private List<String> options(Setup setup, EtcdServer etcd) {
     List<String> options = new ArrayList<>();
     addresses().forEach(address -> options.add("--join=" + address));
-    if (hasJobsAndVoters) {
+    String inEtcd = "kvstore={store: etcd, etcd: {endpoints: [%s]}}".formatted(etcd.endpoint());
+    if (setup == Setup.ETCD) {
+      options.add("--set=rings.default." + inEtcd);
+      options.add("--set=rings.default.jobs_as_entries=true");
+      options.add("--set=rings.default.health_from_mesh=true");
+    } else {
       options.add("--set=rings.default.leader_election.voters=" + addresses());
     }
-    if (hasInitAndRestarts) {
-      options.add("--set=restart_grace=10m");
-      options.add("--set=rings.default.key_hash=mixed");
-    }
-    if (hasStrongLocksAndHistory) {
-      options.add("--set=locks.strong=true");
-      options.add(
-          "--set=pools.fallback_urls="
-              + httpPorts.values().stream().map("\"http://127.0.0.1:%d\""::formatted).toList());
-    }
-    if (hasLogs) {
-      options.add("--set=table_log=true");
-    }
-    options.add("--set=locks.enabled=true");
+    options.add("--set=table_log=" + (setup != Setup.VOTERS_WITHOUT_LOGS));
+    options.add("--set=restart_grace=10m");
+    options.add("--set=rings.default.key_hash=mixed");
+    options.add("--set=locks={enabled: true, strong: true}");
+    options.add(
+        "--set=pools.fallback_urls="
+            + httpPorts.values().stream().map("\"http://127.0.0.1:%d\""::formatted).toList());
     options.add("--set=partition_rings.parts={partitions: [0], min_partition_owners_duration: 1s}");
     options.add("--set=rings.stored.tokens_observe_period=0s");
-    options.add("--set=rings.stored.kvstore.store=etcd");
-    options.add("--set=rings.stored.kvstore.etcd.endpoints=[%s]".formatted(etcd.endpoint()));
-    return new DaemonProcess(
-        name,
-        httpPorts.get(name),
-        gossipPorts.get(name),
-        folder,
-        options,
-        command -> {
-          List<String> changed = new ArrayList<>(command);
-          changed.set(0, program.toString());
-          return changed;
-        });
+    options.add("--set=rings.stored." + inEtcd);
+    return options;
   }
 
   /** Sets a flag and takes a lock. */
-  private static void change(Cluster cluster) throws Exception {
-    cluster.node("one").readOnly("two", true);
-    JsonNode session = put(cluster, "/v1/session/create", "{\"TTL\": \"1h\", \"NodeChecks\": []}");
-    put(cluster, "/v1/kv/lead?acquire=" + session.path("ID").asString(), "me");
-  }
-
-  private static JsonNode put(Cluster cluster, String path, String body) throws Exception {
-    return Requests.succeedAtAnyRelease(cluster.node("one").to(path), "PUT", body);
+  private static void change(DaemonProcess node) throws Exception {
+    node.readOnly("two", true);
+    JsonNode session =
+        node.change("PUT", "/v1/session/create", "{\"TTL\": \"1h\", \"NodeChecks\": []}");
+    node.change("PUT", "/v1/kv/lead?acquire=" + session.path("ID").asString(), "me");
   }
 
   /** All that must survive, as {@code node} shows it. */
@@ -629,27 +418,15 @@ class UpgradeIT {
   /** The released commands with the present daemons. */
   private void releasedCommandsWork(Cluster cluster) throws Exception {
     String url = "http://127.0.0.1:" + cluster.node("one").httpPort;
-    Map<String, Integer> commands = new TreeMap<>(COMMANDS);
-    if (hasJobsAndVoters) {
-      commands.putAll(JOB_COMMANDS);
-    }
-    if (hasPoolsAndRegistrations) {
-      commands.putAll(POOL_COMMANDS);
-    }
-    if (hasElectionsAndLargePools) {
-      commands.putAll(ELECTION_COMMANDS);
-    }
-    if (hasStrongLocksAndHistory) {
-      commands.putAll(HISTORY_COMMANDS);
-    }
     try (Programs programs =
         new Programs(cluster, Files.createDirectory(folder.resolve("commands")))) {
-      for (Map.Entry<String, Integer> command : commands.entrySet()) {
-        String line = "'%s' %s --url=%s".formatted(released, command.getKey(), url);
-        String code = command.getValue() + " ";
+      for (String entry : COMMANDS.lines().toList()) {
+        String code = entry.substring(0, 2);
+        String command = entry.substring(2);
+        String line = "'%s' %s --url=%s".formatted(released, command, url);
         Callable<String> result = () -> programs.run(cluster.node("one"), line);
         // These only read, and fail without a leader.
-        if (command.getKey().matches("status|leader .*")) {
+        if (command.matches("status|leader .*")) {
           cluster.await(LIMIT, line, result, it -> it.startsWith(code));
         } else {
           assertThat(Requests.run(cluster.node("one"), result)).as(line).startsWith(code);
@@ -661,14 +438,8 @@ class UpgradeIT {
   /** The released client libraries follow the present daemons while one leaves and returns. */
   private void releasedClientsWork(Cluster cluster) throws Exception {
     Path checkout = released.getParent().getParent();
-    if (!Files.exists(checkout.resolve("docs/clients"))) { // a package
-      return;
-    }
     try (ReleasedClients clients = new ReleasedClients(cluster, cluster.node("one"), folder)) {
-      clients.startJavaAndPython(checkout);
-      if (hasJobsAndVoters) { // version 1 had neither
-        clients.startGoAndLua(checkout);
-      }
+      clients.start(checkout);
       clients.awaitAgreement();
 
       DaemonProcess leaving = cluster.node("three");
@@ -680,15 +451,12 @@ class UpgradeIT {
       cluster.restore(LIMIT);
       clients.awaitAgreement();
     }
-    if (hasPoolsAndRegistrations) {
-      try (ReleasedWorkers workers = new ReleasedWorkers(cluster, cluster.node("one"), folder)) {
-        workers.start(checkout, hasElectionsAndLargePools);
-        workers.awaitWork();
-        workers.checkSettings();
-        workers.checkDrain(
-            released, Files.readString(checkout.resolve("docs/api.md")).contains("handover="));
-        workers.stop();
-      }
+    try (ReleasedWorkers workers = new ReleasedWorkers(cluster, cluster.node("one"), folder)) {
+      workers.start(checkout);
+      workers.awaitWork();
+      workers.checkSettings();
+      workers.checkDrain(released);
+      workers.stop();
     }
   }
 }

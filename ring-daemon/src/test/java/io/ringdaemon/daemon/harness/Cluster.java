@@ -93,6 +93,16 @@ public final class Cluster implements AutoCloseable {
     return node;
   }
 
+  /** Adds a process of one of the {@link Releases}. */
+  public DaemonProcess addProcess(
+      Path launcher, String name, int httpPort, int gossipPort, List<String> options)
+      throws IOException {
+    UnaryOperator<List<String>> started = usual -> DaemonProcess.withLauncher(launcher, usual);
+    var node = new DaemonProcess(name, httpPort, gossipPort, folder, options, started);
+    nodes.add(node);
+    return node;
+  }
+
   /** Adds the daemon that {@code init} has set up with these ports, in the folder of its name. */
   public DaemonProcess addConfigured(
       String name, int httpPort, int gossipPort, List<String> options) throws IOException {

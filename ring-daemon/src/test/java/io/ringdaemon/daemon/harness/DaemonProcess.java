@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -34,7 +35,7 @@ public final class DaemonProcess implements AutoCloseable {
   public final int gossipPort;
   public final Path dataDir;
   public final Path log;
-  private final List<String> command;
+  private List<String> command;
   private final Life.Starter starter;
   private Life life;
 
@@ -103,6 +104,16 @@ public final class DaemonProcess implements AutoCloseable {
   /** Starts it, anew after {@link #kill}. */
   public void start() throws IOException {
     life = starter.start(command, log);
+  }
+
+  /** Starts it with the program of another release, from now on. */
+  public void start(Path launcher) throws IOException {
+    command = withLauncher(launcher, command);
+    start();
+  }
+
+  static List<String> withLauncher(Path launcher, List<String> command) {
+    return Stream.concat(Stream.of(launcher.toString()), command.stream().skip(1)).toList();
   }
 
   public long pid() {

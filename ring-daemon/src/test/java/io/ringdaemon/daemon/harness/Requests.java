@@ -85,24 +85,7 @@ public final class Requests {
   /** Sends a request that must succeed, and returns its answer. */
   public static JsonNode succeed(HttpRequest.Builder to, String method, String body)
       throws Exception {
-    return bodyOf(send(to, method, body));
-  }
-
-  /**
-   * For a daemon that may be an older release, whose Consul API marks a missing leader only by
-   * status 500.
-   */
-  public static JsonNode succeedAtAnyRelease(HttpRequest.Builder to, String method, String body)
-      throws Exception {
-    return bodyOf(
-        sendWhile(
-            json(to, method, body),
-            it ->
-                isUndecided(it)
-                    || (it.statusCode() == 500 && it.uri().getPath().startsWith("/v1/"))));
-  }
-
-  private static JsonNode bodyOf(HttpResponse<String> response) {
+    HttpResponse<String> response = send(to, method, body);
     assertThat(response.statusCode()).as("%s: %s", response, response.body()).isLessThan(300);
     return DaemonProcess.JSON.readTree(response.body());
   }
