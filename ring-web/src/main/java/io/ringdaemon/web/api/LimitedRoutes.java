@@ -17,7 +17,8 @@ final class LimitedRoutes {
   static void admit(Router router, DaemonState state) {
     router.admitLimited("/version|/api/v1/openapi.json|/problems/.*", request -> {});
     router.admitLimited(
-        "/api|/README.md|/CHANGELOG.md|/LICENSE|/clients/README.md|/docs/.*|/assets/.*", request -> {});
+        "/api|/README.md|/CHANGELOG.md|/LICENSE|/clients/README.md|/docs/.*|/assets/.*",
+        request -> {});
     router.admitLimited(
         "/api/v1/(health|rings|elections|pools|jobs)",
         request -> {}); // their handlers leave out other names
