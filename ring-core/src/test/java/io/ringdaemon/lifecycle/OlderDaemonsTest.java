@@ -129,8 +129,9 @@ class OlderDaemonsTest {
   @Test
   void itsDiskRemembersThatItWasInTheRing() {
     Life first = start();
-    first.on(Lifecycler::leave);
+    var left = first.on(Lifecycler::leave);
     first.runFor(Duration.ofSeconds(10));
+    assertThat(left).isCompleted();
     first.node.kill();
     assertThat(first.entry()).isEmpty();
     register("old", TOO_OLD, ACTIVE);

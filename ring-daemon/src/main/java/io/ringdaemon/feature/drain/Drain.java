@@ -115,7 +115,13 @@ public final class Drain implements Feature {
             () -> cluster.map(it -> it.reports.latest()).orElse(Map.of()));
     this.safeDrain =
         cluster.map(
-            it -> new SafeDrain(node.clusterWorld(), it.mesh, it.maintenance, it.reports, outlook));
+            it ->
+                new SafeDrain(
+                    node.clusterWorld(),
+                    it.mesh.self().id().name(),
+                    it.maintenance,
+                    it.reports,
+                    outlook));
   }
 
   /** Reads files, so it blocks. {@code features} may still grow. */

@@ -163,9 +163,9 @@ public final class RegisterCommand extends CliCommand {
               options,
               daemonWait(),
               check.isPresent() || port.isPresent() ? "it hasn't answered yet" : "",
-              failure -> say("Waiting: " + explain(failure, client).getMessage()));
+              failure -> say("Waiting: " + explain(failure).getMessage()));
     } catch (Renewer.NotRegisteredException failed) {
-      throw explain(Objects.requireNonNull(failed.getCause()), client);
+      throw explain(Objects.requireNonNull(failed.getCause()));
     }
     renewer.start(
         ring,
@@ -173,9 +173,7 @@ public final class RegisterCommand extends CliCommand {
         new Renewer.Listener() {
           @Override
           public void onFailing(IOException why) {
-            say(
-                "Can't renew the registration, and will keep trying: "
-                    + explain(why, client).getMessage());
+            say("Can't renew the registration, and will keep trying: " + explain(why).getMessage());
           }
         });
     var published = new PublishedPort(renewer::address);
@@ -234,7 +232,7 @@ public final class RegisterCommand extends CliCommand {
         });
   }
 
-  private static CommandFailure explain(Throwable failure, DaemonClient daemon) {
+  private static CommandFailure explain(Throwable failure) {
     if (!(failure instanceof RefusedException refused)) {
       return new CommandFailure(ExitCode.UNREACHABLE, Failures.message(failure));
     }

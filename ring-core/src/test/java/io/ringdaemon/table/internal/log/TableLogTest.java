@@ -112,7 +112,7 @@ class TableLogTest {
     var large = new TableLog<>(files, format, chance::nextLong, LOG_SIZE);
     assertThat(format.encode(Content.of(pieces))).allMatch(part -> part.length < 2_000);
 
-    for (boolean hasLog : List.of(false, true)) {
+    for (int write = 0; write < 2; write++) { // the first makes the snapshot, the second the log
       large.append(Content.of(pieces), new FileHeader(1, 7));
       byte[] file = files.readSnapshot().orElseThrow();
       assertThat(large.read(file).value()).isEqualTo(Content.of(pieces));
