@@ -13,8 +13,6 @@
 restart_grace: 30s
 # After a crash, work moves as soon as its processes have ended.
 quick_failover: true
-# A change is appended to a log, and doesn't rewrite its table.
-table_log: true
 
 rings:
   default: {}

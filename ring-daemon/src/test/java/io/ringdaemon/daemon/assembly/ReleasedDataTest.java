@@ -28,8 +28,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A daemon that starts on a data directory with jobs, a vote, locks and an elected replica. Commit
- * 6e3c7409 wrote {@code released/data-with-jobs} on a drained host, with its clock set to November
+ * A daemon that starts on a data directory with jobs, a vote, locks and an elected replica. Release
+ * 0.2.0 wrote {@code released/data-with-jobs} on a drained host, with its clock set to November
  * 2023. {@code data-with-jobs.json} has what that daemon answered before it was drained.
  */
 @Tag("slow")

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Hosts with an election, a large pool and stamped voters. Commit 9f43d5e8 wrote {@code
+ * Hosts with an election, a large pool and stamped voters. Release 0.5.0 wrote {@code
  * released/elections} with its clock set to November 2023. The third voter was removed, but both
  * configurations still list it. The daemons stopped for a restart while a candidate led and a
  * worker held items, each with a lease of 10 minutes. {@code answers.json} has what "one" answered

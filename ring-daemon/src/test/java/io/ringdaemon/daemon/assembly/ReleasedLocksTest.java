@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Hosts with strong locks, a job with due times, a paused job, and the history of a pool and of an
- * election. Commit e8f87454 wrote {@code released/locks} with its clock set to November 2023. The
+ * election. Release 0.6.0 wrote {@code released/locks} with its clock set to November 2023. The
  * daemons stopped for a restart while a session held a key, and a worker with a fallback held
  * items. {@code answers.json} has what "one" answered before that, without what changes with time.
  */

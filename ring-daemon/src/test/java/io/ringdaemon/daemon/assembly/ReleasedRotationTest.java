@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Hosts with pools, in the middle of a rotation. Commit 283f3a66 wrote {@code released/rotation}
- * with its clock set to November 2023. "one" has run {@code rotate --begin}, which printed the join
+ * Hosts with pools, in the middle of a rotation. Release 0.4.0 wrote {@code released/rotation} with
+ * its clock set to November 2023. "one" has run {@code rotate --begin}, which printed the join
  * token; "two" hasn't accepted it, and the third voter hasn't joined. Both daemons stopped for a
  * restart while a worker held items and a process was registered. {@code answers.json} has what
  * "one" answered before that.

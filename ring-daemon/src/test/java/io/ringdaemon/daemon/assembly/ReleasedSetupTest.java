@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Hosts that a released {@code init} has set up. Commit 3c9a051e wrote {@code released/setup} with
+ * Hosts that a released {@code init} has set up. Release 0.3.0 wrote {@code released/setup} with
  * its clock set to November 2023: the directories of the host "one" and the witness "two", and the
  * join token of a cluster whose third host hasn't joined yet. Both daemons stopped for a restart
  * while a service had a lease. {@code answers.json} has what "one" answered before that.

@@ -29,10 +29,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The same pools, election, jobs and locks in logs, in a snapshot, in etcd and in Consul. Commit
- * a55a00f5 wrote them with its clock set to November 2023, while a worker, a candidate and a
- * session held grants. Each {@code answers.json} has what "one" answered, without what changes with
- * time.
+ * The same pools, election, jobs and locks in logs, in a snapshot, in etcd and in Consul. Release
+ * 0.7.0 wrote them with its clock set to November 2023, while a worker, a candidate and a session
+ * held grants. Each {@code answers.json} has what "one" answered, without what changes with time.
  *
  * <ul>
  *   <li>{@code released/logs}: two of three voters saved {@code cluster.snap} and were killed, so
@@ -41,15 +40,15 @@ import tools.jackson.databind.json.JsonMapper;
  *       for a restart. {@code keys.json} has all keys of the store, with their values in Base64.
  * </ul>
  *
- * <p>Commit 759582ac wrote {@code released/entries} and its snapshot in the same way, in etcd. The
+ * <p>Release 0.8.0 wrote {@code released/entries} and its snapshot in the same way, in etcd. The
  * jobs are entries beside a seal, and a paused pool has every setting.
  *
- * <p>Commit 8ff580ee wrote {@code released/crashes} in the same way, on a single host. Three
- * workers of a pool have crashed there, and the fourth is held back.
+ * <p>Release 0.9.0 wrote {@code released/crashes} in the same way, on a single host. Three workers
+ * of a pool have crashed there, and the fourth is held back.
  *
- * <p>Commit 93f05677 wrote {@code released/etcd-ids}, with the label of {@code released/etcd}.
+ * <p>Release 0.10.0 wrote {@code released/etcd-ids}, with the label of {@code released/etcd}.
  *
- * <p>The release 0.11.0 wrote {@code released/some-logs} like {@code released/logs}, but "two" ran
+ * <p>Release 0.11.0 wrote {@code released/some-logs} like {@code released/logs}, but "two" ran
  * without {@code table_log}. It wrote {@code released/etcd-history} like {@code released/etcd},
  * with jobs as entries, while another host had the maintenance.
  */

@@ -205,7 +205,6 @@ class FilesTest {
     }
   }
 
-  /** Earlier versions take each line without a space for an address. */
   @Test
   void peersFileHoldsSeedsAndFormerPeers() {
     try (DataDir dir = DataDir.open(folder, loop)) {

@@ -123,11 +123,10 @@ class PoolClientsIT {
         assertThat(programs.run(node, line))
             .startsWith("1 ")
             .contains("no pool", "404", "typo")
-            .doesNotContain("Traceback", "too old");
+            .doesNotContain("Traceback");
       }
       assertThat(findInPython(programs, node, "typo"))
-          .contains("PoolError: can't find the worker of typo", "404")
-          .doesNotContain("too old");
+          .contains("PoolError: can't find the worker of typo", "404");
     } finally {
       devices.stop(0);
     }

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 class StrongLocksIT {
   private static final Duration SOON = Duration.ofMinutes(2);
   private static final String STRONG = "locks.strong=true";
-  private static final String LOG = "table_log=true";
   private static final String ENABLED = "locks.enabled=true";
 
   @TempDir Path folder;
@@ -96,9 +95,9 @@ class StrongLocksIT {
   void withLogsTheyHoldFourMebibytesThroughACrashAndALostDisk() throws Exception {
     try (Cluster daemons = new Cluster(folder)) {
       cluster = daemons;
-      DaemonProcess one = start(0, ENABLED, STRONG, LOG);
-      DaemonProcess two = start(1, ENABLED, STRONG, LOG);
-      start(2, "rings.default.register=false", LOG);
+      DaemonProcess one = start(0, ENABLED, STRONG);
+      DaemonProcess two = start(1, ENABLED, STRONG);
+      start(2, "rings.default.register=false");
       readStrong(two, "large/0");
       String value = "x".repeat(512 << 10);
       for (int i = 0; i < 7; i++) {
@@ -118,9 +117,9 @@ class StrongLocksIT {
       for (String name : List.of("default.strong-locks", "default.locks")) {
         Files.deleteIfExists(folder.resolve("host-1").resolve(name));
       }
-      one = start(0, ENABLED, STRONG, LOG);
-      DaemonProcess blank = start(1, ENABLED, STRONG, LOG);
-      start(2, "rings.default.register=false", LOG);
+      one = start(0, ENABLED, STRONG);
+      DaemonProcess blank = start(1, ENABLED, STRONG);
+      start(2, "rings.default.register=false");
       for (DaemonProcess node : List.of(one, blank)) {
         assertThat(readStrong(node, "large/?recurse").body().length()).isGreaterThan(5_500_000);
         assertThat(readStrong(node, "leader").body()).contains(session);

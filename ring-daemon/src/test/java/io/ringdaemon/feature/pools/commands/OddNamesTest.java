@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The pool's items decide whether lines that look like another format are names. Release 9f43d5e8
- * loaded them without asking, and scripts rely on that.
+ * The pool's items decide whether lines that look like another format are names. Scripts rely on
+ * loading such names without a question.
  */
 class OddNamesTest {
   private static final String NEW = "";
