@@ -93,7 +93,7 @@ public final class Cluster implements AutoCloseable {
     return node;
   }
 
-  /** Adds a process of one of the {@link Releases}. */
+  /** Adds a process that runs the program of another release. */
   public DaemonProcess addProcess(
       Path launcher, String name, int httpPort, int gossipPort, List<String> options)
       throws IOException {
