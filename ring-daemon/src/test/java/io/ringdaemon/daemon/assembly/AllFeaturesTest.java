@@ -161,7 +161,7 @@ class AllFeaturesTest {
   }
 
   @Test
-  void savedReplicasGiveWayToARingNamedHaAndReturn() throws Exception {
+  void savedReplicasGiveWayToARingNamedHaAndOutlastIt() throws Exception {
     restart();
     electReplica();
 
@@ -173,7 +173,7 @@ class AllFeaturesTest {
     restart();
     assertHealthy();
     assertReplicaIsKnown();
-    assertThat(files()).contains("ha.elections").doesNotContain("ha-elections");
+    assertThat(files()).contains("ha-elections").doesNotContain("ha.elections");
   }
 
   @Test

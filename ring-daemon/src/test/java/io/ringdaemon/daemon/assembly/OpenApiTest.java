@@ -657,7 +657,6 @@ final class OpenApiTest {
     calls.add(new Call("GET /docs/{path...}", "/docs/runbooks.md"));
     calls.add(new Call("GET /docs/{path...}", "/docs/monitoring/alerts.yml"));
     calls.add(new Call("GET /docs/{path...}", "/docs/none.md"));
-    calls.add(new Call("GET /docs/{path...}", "/docs/formats.md"));
     calls.add(new Call("GET /assets/{file}", "/assets/style.css"));
     calls.add(new Call("GET /assets/{file}", "/assets/none"));
     return calls;

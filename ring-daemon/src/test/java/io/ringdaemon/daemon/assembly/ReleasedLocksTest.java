@@ -1,9 +1,11 @@
 package io.ringdaemon.daemon.assembly;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,13 +55,14 @@ final class ReleasedLocksTest {
       hosts.ask("POST", begin.formatted("report") + taken, 409);
       hosts.ask("POST", begin.formatted("report") + "&due=1700086400000&next=1700172800000", 200);
 
+      String label = HexFormat.of().formatHex("ring-c605d4108b0461fe".getBytes(UTF_8));
       String renewal =
-          "{\"incarnation\": \"k3x9\", \"seen\": %d, \"fallback\": \"cluster=/active//one\"}";
+          "{\"incarnation\": \"k3x9\", \"seen\": %d, \"fallback\": \"cluster=%s/active//one\"}";
       JsonNode worker =
           hosts.ask(
               "POST",
               "/api/v1/pools/cameras/workers/second?wait=0s",
-              renewal.formatted(ITEMS),
+              renewal.formatted(ITEMS, label),
               200);
       assertThat(worker.at("/hold/door").asLong(0)).isEqualTo(ITEMS);
     }

@@ -204,7 +204,7 @@ class InitIT {
     awaitStatus(0, "two sets of new secrets");
     accept(1, token(0));
     awaitStatus(0, "missing on host-2.");
-    assertThat(rotate(0, "--finish").err()).contains("upgrade: host-2 (" + gossip(2) + ").");
+    assertThat(rotate(0, "--finish").err()).contains("are down: host-2 (" + gossip(2) + ").");
 
     Files.writeString(config(0), file);
     shutDown(0);

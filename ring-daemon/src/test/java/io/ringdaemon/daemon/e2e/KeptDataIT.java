@@ -55,7 +55,8 @@ class KeptDataIT {
       awaitList(one, "roof");
 
       one.kill();
-      two.kill();
+      two.terminate(); // folds the log in, whose records have dates of their own
+      assertThat(two.end()).isZero();
       makeOveraged(two.dataDir.resolve("default.pools"));
       two.start();
       cluster.until(SOON, "it leads", two::saysItLeads);

@@ -367,6 +367,7 @@ class UpgradeIT {
     String inEtcd = "kvstore={store: etcd, etcd: {endpoints: [%s]}}".formatted(etcd.endpoint());
     if (setup == Setup.ETCD) {
       options.add("--set=rings.default." + inEtcd);
+      options.add("--set=memberlist.join_through_store=true");
       options.add("--set=rings.default.jobs_as_entries=true");
       options.add("--set=rings.default.health_from_mesh=true");
     } else {

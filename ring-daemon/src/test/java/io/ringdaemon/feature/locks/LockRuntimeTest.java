@@ -31,8 +31,8 @@ class LockRuntimeTest {
     await(() -> site.begin("PUT", "/v1/kv/" + key, Map.of(), value).join().status() == 200);
   }
 
-  private boolean isSaved(String key) throws Exception {
-    Path file = folder.resolve("one/default.locks");
+  private boolean isSaved(String key, String name) throws Exception {
+    Path file = folder.resolve("one").resolve(name);
     return Files.exists(file) && Files.readString(file, ISO_8859_1).contains(key);
   }
 
@@ -51,11 +51,11 @@ class LockRuntimeTest {
       put(site, "first", "x");
       peer.leave().toCompletableFuture().join(); // with a peer, leaving outlasts the pause below
       put(site, "large", "x".repeat(500_000));
-      await(() -> isSaved("large"));
+      await(() -> isSaved("large", "default.locks") || isSaved("large", "default.locks.log"));
       put(site, "last", "x"); // in the long pause that follows a large write
     } finally {
       List.of(daemon, peer).forEach(each -> each.leave().toCompletableFuture().join());
     }
-    assertThat(isSaved("last")).isTrue();
+    assertThat(isSaved("last", "default.locks")).isTrue();
   }
 }
