@@ -26,6 +26,7 @@ import io.ringdaemon.web.http.Router;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Stores the samples of a Prometheus pair once (docs/prometheus-ha.md). */
 public final class Pairs implements Feature {
@@ -36,9 +37,15 @@ public final class Pairs implements Feature {
   private static final Duration MAX_RESTART = Duration.ofMinutes(5);
 
   private final PairSource source;
+  private final Supplier<CompletionStage<Void>> stop;
 
   Pairs(PairSource source) {
+    this(source, source::stop);
+  }
+
+  private Pairs(PairSource source, Supplier<CompletionStage<Void>> stop) {
     this.source = source;
+    this.stop = stop;
   }
 
   /** Starts the proxy if it is enabled. Otherwise shows the pairs of a Mimir in gossip. Blocks. */
@@ -52,9 +59,10 @@ public final class Pairs implements Feature {
                   it -> MimirPairs.status(it.store().keyValues(), node.world().now())));
     }
     World world = node.gossip().map(it -> it.store().world()).orElse(node.world());
+    var file = ValueFile.of(node.world(), node.dataDir(), fileName, ElectedReplicasCodec.INSTANCE);
     HaRuntime.ElectionsStart elections =
         config.kvstore().store() == KvStoreConfig.Store.MEMBERLIST
-            ? gossipedAndSaved(node, config, fileName)
+            ? gossipedAndSaved(node, config, file)
             : (tracker, listener, memory) ->
                 new StoredElections(
                     world,
@@ -80,12 +88,11 @@ public final class Pairs implements Feature {
       runtime.stop();
       throw portTaken;
     }
-    return new Pairs(runtime);
+    return new Pairs(runtime, () -> runtime.stop().thenRunAsync(file::stop, node.world().loop()));
   }
 
   private static HaRuntime.ElectionsStart gossipedAndSaved(
-      NodeContext node, HaConfig config, String fileName) {
-    var file = ValueFile.of(node.world(), node.dataDir(), fileName, ElectedReplicasCodec.INSTANCE);
+      NodeContext node, HaConfig config, ValueFile<ElectedReplicas> file) {
     ElectedReplicas saved =
         file.load(node.config().memberlist().tombstoneRetention(), Heap.FOR_LIMITS / 16)
             .filter(it -> it.until().plus(MAX_RESTART).isAfter(node.world().now()))
@@ -149,6 +156,6 @@ public final class Pairs implements Feature {
 
   @Override
   public CompletionStage<Void> stop() {
-    return source.stop();
+    return stop.get();
   }
 }
