@@ -125,12 +125,15 @@ final class MixedPools implements AutoCloseable {
   }
 
   private void checkElections() throws Exception {
-    assertThat(renewTerm()).as("the first term of billing goes on").isEqualTo(term);
     for (DaemonProcess node : cluster.nodes) {
       cluster.until(
           LIMIT,
           node.name + " shows that the first term of billing goes on",
-          () -> node.json("/api/v1/elections/billing").at("/leader/epoch").asLong(0) == term);
+          () -> {
+            // Each time, because a candidate that hasn't renewed for 4 s isn't shown as the leader.
+            assertThat(renewTerm()).as("the first term of billing goes on").isEqualTo(term);
+            return node.json("/api/v1/elections/billing").at("/leader/epoch").asLong(0) == term;
+          });
       cluster.until(
           LIMIT,
           node.name + " shows a leader and another candidate of cache",
