@@ -301,7 +301,7 @@ final class SchedulesIT {
         """
         set -e
         last=$('%1$s/scripts/dev/released' --list | tail -n 1)
-        git -C '%1$s' archive -o "$PWD/sources.tar" "$last" clients/spring/src/main ring-core/src/main
+        git -C '%1$s' archive -o "$PWD/sources.tar" "$last" clients/spring/src ring-core/src/main
         tar -xf sources.tar
         """
             .formatted(System.getProperty("project.root")));
@@ -317,8 +317,10 @@ final class SchedulesIT {
     List<String> arguments =
         new ArrayList<>(List.of("-parameters", "-proc:none", "-encoding", "UTF-8", "-cp", others));
     arguments.addAll(List.of("-sourcepath", root + "/ring-core/src/main/java", "-d", "" + classes));
-    try (Stream<Path> files = Files.walk(root.resolve("clients/spring/src/main/java"))) {
-      files.filter(Files::isRegularFile).forEach(file -> arguments.add(file.toString()));
+    for (String sources : List.of("main/java", "micrometer/java")) {
+      try (Stream<Path> files = Files.walk(root.resolve("clients/spring/src").resolve(sources))) {
+        files.filter(Files::isRegularFile).forEach(file -> arguments.add(file.toString()));
+      }
     }
     assertThat(
             ToolProvider.getSystemJavaCompiler()
