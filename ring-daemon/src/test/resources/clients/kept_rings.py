@@ -18,7 +18,7 @@ CASES = Path(sys.argv.pop())
 def view(replicas: int, zone_aware: bool, leader: str, instances: list[str]) -> dict[str, Any]:
     """The data of an event, from instances as ID:STATE:STATUS:ZONE."""
     data: dict[str, Any] = {"replicationFactor": replicas, "zoneAware": zone_aware, "selfId": "a", "leaderId": leader, "epoch": 7}
-    data["keyHash"] = "fnv1a"
+    data |= {"keyHash": "fnv1a", "restartGraceMillis": 0}
     data["instances"] = [
         {"id": name, "address": "", "state": state, "status": status, "zone": zone.strip("-"), "tokens": [ord(name)]}
         for name, state, status, zone in (one.split(":") for one in instances)

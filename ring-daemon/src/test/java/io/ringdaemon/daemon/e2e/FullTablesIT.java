@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.Repeats;
 import io.ringdaemon.Sample;
+import io.ringdaemon.daemon.disk.SavedTables;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.harness.Requests;
 import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.pool.PoolCodec;
+import io.ringdaemon.table.internal.log.TableFormat;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -347,17 +349,13 @@ class FullTablesIT {
   }
 
   private static boolean hasCompleteFiles(DaemonProcess node) throws IOException {
-    for (String table : List.of("jobs", "elections", "pools", "large-pools", "pool-pieces")) {
-      Path file = node.dataDir.resolve("default." + table);
-      if (!Files.exists(file)) {
-        return false;
-      }
-      byte[] bytes = Files.readAllBytes(file);
-      if (!(table.equals("jobs") ? JobCodec.decodeCopy(bytes) : PoolCodec.decodeCopy(bytes))
-          .complete()) {
+    var jobs = new TableFormat<>(JobCodec.INSTANCE, JobCodec::encodeCopy, JobCodec::decodeCopy);
+    var pools = new TableFormat<>(PoolCodec.INSTANCE, PoolCodec::encodeCopy, PoolCodec::decodeCopy);
+    for (String table : List.of("elections", "pools", "large-pools", "pool-pieces")) {
+      if (!SavedTables.isComplete(node.dataDir.resolve("default." + table), pools)) {
         return false;
       }
     }
-    return true;
+    return SavedTables.isComplete(node.dataDir.resolve("default.jobs"), jobs);
   }
 }

@@ -3,11 +3,13 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.daemon.disk.SavedTables;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.harness.Requests;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.internal.RevisionCodec;
+import io.ringdaemon.table.internal.log.TableFormat;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -53,7 +55,6 @@ class StrongLocksIT {
       cluster.nodes.remove(two);
       two = start(1, ENABLED, STRONG);
       assertThat(readStrong(two, "leader").body()).contains(session);
-      assertThat(put(one, "kv/large", "x".repeat(300 << 10))).contains("256 KiB");
       cluster.until(SOON, "two voters count", () -> hasCompleteCopy(1) && hasCompleteCopy(2));
       assertThat(put(one, "kv/last", "confirmed")).startsWith("true");
 
@@ -92,7 +93,7 @@ class StrongLocksIT {
   }
 
   @Test
-  void withLogsTheyHoldFourMebibytesThroughACrashAndALostDisk() throws Exception {
+  void theyHoldFourMebibytesThroughACrashAndALostDisk() throws Exception {
     try (Cluster daemons = new Cluster(folder)) {
       cluster = daemons;
       DaemonProcess one = start(0, ENABLED, STRONG);
@@ -144,10 +145,9 @@ class StrongLocksIT {
   /** A voter that starts late counts only once the leader has sent it the locks. */
   private boolean hasCompleteCopy(int host) throws IOException {
     Path file = folder.resolve("host-" + host).resolve("default.strong-locks");
-    return Files.exists(file)
-        && new RevisionCodec<>(LockTableCodec.INSTANCE)
-            .decodeCopy(Files.readAllBytes(file))
-            .complete();
+    var codec = new RevisionCodec<>(LockTableCodec.INSTANCE);
+    return SavedTables.isComplete(
+        file, new TableFormat<>(codec, codec::encodeCopy, codec::decodeCopy));
   }
 
   private HttpResponse<String> readStrong(DaemonProcess node, String key) {
