@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -114,6 +115,9 @@ class EveryReleaseIT {
     if (minor >= 7) {
       options.add("--set=table_log=true");
     }
+    if (minor >= 7 && inEtcd) {
+      options.add("--set=memberlist.join_through_store=true");
+    }
     if (minor >= 8 && inEtcd) {
       options.addAll(List.of(RING + "jobs_as_entries=true", RING + "health_from_mesh=true"));
     }
@@ -144,7 +148,12 @@ class EveryReleaseIT {
       change(node, "POST", job + "/begin?holder=a&every=24h&wait=30s" + due, "");
       change(node, "POST", job + "/end?holder=a&exit_code=7", "");
       change(node, "POST", job + "/pause", "");
-      keep(job, "epoch", "exitCode", "pausedAt", minor >= 6 ? "dueAt" : "beganAt");
+      keep(
+          job,
+          "epoch",
+          "exitCode",
+          minor >= 7 ? "pausedAt" : "status",
+          minor >= 6 ? "dueAt" : "beganAt");
     }
     if (minor >= 3) {
       change(node, "POST", "/api/v1/jobs/web/begin?holder=a&lease=10m&wait=30s", "");
@@ -172,13 +181,17 @@ class EveryReleaseIT {
 
   /** Renews the lease of a worker or candidate until it holds {@code count} items. */
   private static void hold(Cluster cluster, String path, int count) {
-    String body = "{\"incarnation\": \"1\", \"lease\": \"10m\"}";
+    String body = "{\"incarnation\": \"1\", \"lease\": \"10m\", \"seen\": %d}";
+    AtomicLong seen = new AtomicLong();
     cluster.until(
         LIMIT,
         path + " holds its items",
-        () ->
-            change(cluster.node("one"), "POST", path + "?wait=0s", body).path("hold").size()
-                == count);
+        () -> {
+          JsonNode answer =
+              change(cluster.node("one"), "POST", path + "?wait=0s", body.formatted(seen.get()));
+          seen.set(answer.path("version").asLong(seen.get()));
+          return answer.path("hold").size() == count;
+        });
   }
 
   /** The Consul API of the first releases marks a missing leader only by status 500. */
