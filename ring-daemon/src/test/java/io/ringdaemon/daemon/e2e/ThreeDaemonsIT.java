@@ -37,6 +37,9 @@ class ThreeDaemonsIT {
   private static final String OTHER_LABEL =
       "ring_daemon_mesh_dropped_frames_total{reason=\"label\"";
 
+  private static final String LOST_TO_STALL = "stepped down: this process stood still";
+  private static final String BEGAN = "The data directory is open.";
+
   @TempDir static Path folder;
   private static Cluster cluster;
 
@@ -52,8 +55,17 @@ class ThreeDaemonsIT {
     cluster.close();
   }
 
+  /** A second lead that is lost to a stall would keep a process from leading for ten minutes. */
   @BeforeEach
   void restore() throws Exception {
+    for (DaemonProcess node : cluster.nodes) {
+      String log = Files.readString(node.log);
+      if (node.running() && log.lastIndexOf(LOST_TO_STALL) > log.lastIndexOf(BEGAN)) {
+        node.signal("CONT");
+        node.terminate();
+        node.end();
+      }
+    }
     cluster.restore(START);
   }
 
