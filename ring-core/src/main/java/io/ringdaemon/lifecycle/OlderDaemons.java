@@ -67,13 +67,15 @@ public record OlderDaemons(List<String> hosts, boolean upgraded) {
             unnamed > 0 ? " and " + unnamed + " more" : "");
   }
 
+  /** The same, and what to do about it. */
+  public String advice() {
+    return describe() + ". Stop the daemon there, and start it with this release.";
+  }
+
   /** Why a daemon stays out of the ring, and what to do; empty if it needn't. */
   public Optional<String> reasonToStayOut() {
     return upgraded
         ? Optional.empty()
-        : Optional.of(
-            describe()
-                + ". Stop the daemon there, and start it with this release. This daemon joins by"
-                + " itself as soon as no older one is running");
+        : Optional.of(advice() + " This daemon joins by itself as soon as no older one is running");
   }
 }

@@ -695,11 +695,7 @@ public final class RingMember {
     }
     keptOut()
         .map(why -> "This daemon stays out of the ring, because " + why + ".")
-        .or(
-            () ->
-                olderDaemons.map(
-                    it ->
-                        it.describe() + ". Stop the daemon there, and start it with this release."))
+        .or(() -> olderDaemons.map(OlderDaemons::advice))
         .ifPresent(text -> found.add(new Alert(Kind.OLDER_DAEMON, text)));
     leadership()
         .flatMap(Leadership::obstacle)
