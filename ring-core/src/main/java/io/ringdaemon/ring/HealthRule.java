@@ -42,10 +42,12 @@ import org.jspecify.annotations.Nullable;
 final class HealthRule {
   private static final long CLOCK_AHEAD = 5;
 
-  /** Between live nodes no message takes this many seconds. */
+  /** A message that seems older than this many seconds was held up, or comes from a slow clock. */
   private static final long CLOCK_BEHIND = 30;
 
-  /** After a node's return, messages that were held up can make its clock look slow for so long. */
+  /**
+   * A clock must look slow for so long, because timely messages soon follow one that was held up.
+   */
   private static final Duration LATE_MESSAGES = Duration.ofMinutes(1);
 
   /** The grace of a node that leaves the mesh while the ring can't show whether it restarts. */
@@ -64,7 +66,7 @@ final class HealthRule {
     private boolean learns; // its timeout follows from the period
     private long timeout;
     private boolean clockBehind;
-    private OptionalLong returnedAt = OptionalLong.empty();
+    private OptionalLong behindSince = OptionalLong.empty(); // and healthy all the time
     private long clockAhead; // seconds; 0 within tolerance
     private long steps; // timestamps in a row that are one second after the one before
     private long stepsSince; // when the one before them arrived
@@ -166,18 +168,11 @@ final class HealthRule {
       note.stateSince = now;
     }
     note.timeout = note.learns ? note.period.timeout(shortestTimeout) : shortestTimeout;
-    boolean wasHealthy = note.health.healthy();
     judgeHealth(entry, note, node, now, nanos);
-    if (!wasHealthy && note.health.healthy()) {
-      note.returnedAt = OptionalLong.of(nanos);
-    }
-    boolean mayBeLate =
-        note.clockBehind
-            && note.returnedAt.stream().anyMatch(at -> nanos - at < LATE_MESSAGES.toNanos());
-    note.expires |= mayBeLate;
+    boolean isBehind = staysBehind(note, nanos);
     boolean clockOff =
         (byNode ? note.clockAhead > 0 : !note.onlyCounts && aheadOfTolerance(entry, now))
-            || (note.clockBehind && note.health.healthy() && !mayBeLate);
+            || isBehind;
     note.expires |= clockOff && !byNode; // until its date has passed
     if (before != null
         && before.desc().equals(entry)
@@ -201,6 +196,19 @@ final class HealthRule {
   private static void noteClock(Note note, long ahead) {
     note.clockAhead = ahead > CLOCK_AHEAD ? ahead : 0;
     note.clockBehind = ahead < -CLOCK_BEHIND;
+  }
+
+  /** Whether the clock of a healthy instance has looked slow for {@link #LATE_MESSAGES}. */
+  private static boolean staysBehind(Note note, long nanos) {
+    if (!note.clockBehind || !note.health.healthy()) {
+      note.behindSince = OptionalLong.empty();
+      return false;
+    }
+    long since = note.behindSince.orElse(nanos);
+    note.behindSince = OptionalLong.of(since);
+    boolean mayBeLate = nanos - since < LATE_MESSAGES.toNanos();
+    note.expires |= mayBeLate;
+    return !mayBeLate;
   }
 
   private void judgeHealth(

@@ -145,6 +145,33 @@ class MeshHealthTest {
     assertThat(view("a").clockOff()).as("no later message has corrected it").isTrue();
   }
 
+  /** A firewall has blocked one of two connections, and TCP repeats what was sent over that one. */
+  @Test
+  void aLateMessageFromANodeThatWasNeverDownShowsNoSlowClock() {
+    nodes.put("n", State.ALIVE);
+    write("a", "n", Duration.ZERO);
+    for (int i = 0; i < 3; i++) {
+      time.runFor(Duration.ofMinutes(2));
+      for (long ahead : new long[] {-51, 0}) {
+        clocks.put("n", ahead);
+        node.execute(() -> watcher.refresh("n"));
+        time.runFor(Duration.ofSeconds(30));
+        assertThat(view("a").clockOff()).isFalse();
+      }
+    }
+  }
+
+  @Test
+  void aClockThatStaysBehindIsReportedAfterAMinute() {
+    nodes.put("n", State.ALIVE);
+    write("a", "n", Duration.ZERO);
+    time.runFor(Duration.ofMinutes(2));
+    clocks.put("n", -600L);
+    node.execute(() -> watcher.refresh("n"));
+    time.runFor(Duration.ofSeconds(65));
+    assertThat(view("a").clockOff()).isTrue();
+  }
+
   @Test
   void theWarningAboutAClockEndsWithTheNextHeartbeatAfterItsCorrection() {
     write("foreign", "", Duration.ofMinutes(-10));
