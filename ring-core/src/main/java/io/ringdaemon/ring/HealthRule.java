@@ -46,7 +46,8 @@ final class HealthRule {
   private static final long CLOCK_BEHIND = 30;
 
   /**
-   * A clock must look slow for so long, because timely messages soon follow one that was held up.
+   * Messages that were held up can make a clock look slow for so long. They arrive when their node
+   * returns, or when a firewall opens, even if another connection has worked all the time.
    */
   private static final Duration LATE_MESSAGES = Duration.ofMinutes(1);
 
@@ -66,7 +67,8 @@ final class HealthRule {
     private boolean learns; // its timeout follows from the period
     private long timeout;
     private boolean clockBehind;
-    private OptionalLong behindSince = OptionalLong.empty(); // and healthy all the time
+    private boolean isClockKnown;
+    private OptionalLong lateSince = OptionalLong.empty(); // it returned, or its clock fell behind
     private long clockAhead; // seconds; 0 within tolerance
     private long steps; // timestamps in a row that are one second after the one before
     private long stepsSince; // when the one before them arrived
@@ -156,23 +158,32 @@ final class HealthRule {
         note.period.startAgain(); // other changes don't arrive at the pace of heartbeats
       }
       if (!byNode) {
-        noteClock(note, entry.timestamp() - now.getEpochSecond());
+        noteClock(note, entry.timestamp() - now.getEpochSecond(), nanos);
         note.clockBehind &= !firstSight;
       }
     }
     if (byNode) { // of a node that has gone, what was last known of its clock
-      liveness.clockAhead(entry.origin().node().name()).ifPresent(ahead -> noteClock(note, ahead));
+      liveness
+          .clockAhead(entry.origin().node().name())
+          .ifPresent(ahead -> noteClock(note, ahead, nanos));
     }
     if (entry.state() != note.state) {
       note.state = entry.state();
       note.stateSince = now;
     }
     note.timeout = note.learns ? note.period.timeout(shortestTimeout) : shortestTimeout;
+    boolean wasHealthy = note.health.healthy();
     judgeHealth(entry, note, node, now, nanos);
-    boolean isBehind = staysBehind(note, nanos);
+    if (!wasHealthy && note.health.healthy()) {
+      note.lateSince = OptionalLong.of(nanos);
+    }
+    boolean mayBeLate =
+        note.clockBehind
+            && note.lateSince.stream().anyMatch(at -> nanos - at < LATE_MESSAGES.toNanos());
+    note.expires |= mayBeLate;
     boolean clockOff =
         (byNode ? note.clockAhead > 0 : !note.onlyCounts && aheadOfTolerance(entry, now))
-            || isBehind;
+            || (note.clockBehind && note.health.healthy() && !mayBeLate);
     note.expires |= clockOff && !byNode; // until its date has passed
     if (before != null
         && before.desc().equals(entry)
@@ -193,22 +204,14 @@ final class HealthRule {
     return steps >= MANY_STEPS || (steps > 0 && nanos > (steps + 2) * NANOS);
   }
 
-  private static void noteClock(Note note, long ahead) {
+  private static void noteClock(Note note, long ahead, long nanos) {
+    boolean wasInTime = note.isClockKnown && !note.clockBehind;
+    note.isClockKnown = true;
     note.clockAhead = ahead > CLOCK_AHEAD ? ahead : 0;
     note.clockBehind = ahead < -CLOCK_BEHIND;
-  }
-
-  /** Whether the clock of a healthy instance has looked slow for {@link #LATE_MESSAGES}. */
-  private static boolean staysBehind(Note note, long nanos) {
-    if (!note.clockBehind || !note.health.healthy()) {
-      note.behindSince = OptionalLong.empty();
-      return false;
+    if (wasInTime && note.clockBehind) {
+      note.lateSince = OptionalLong.of(nanos);
     }
-    long since = note.behindSince.orElse(nanos);
-    note.behindSince = OptionalLong.of(since);
-    boolean mayBeLate = nanos - since < LATE_MESSAGES.toNanos();
-    note.expires |= mayBeLate;
-    return !mayBeLate;
   }
 
   private void judgeHealth(

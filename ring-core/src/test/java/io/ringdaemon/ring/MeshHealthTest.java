@@ -149,6 +149,7 @@ class MeshHealthTest {
   @Test
   void aLateMessageFromANodeThatWasNeverDownShowsNoSlowClock() {
     nodes.put("n", State.ALIVE);
+    clocks.put("n", 0L);
     write("a", "n", Duration.ZERO);
     for (int i = 0; i < 3; i++) {
       time.runFor(Duration.ofMinutes(2));
@@ -162,8 +163,9 @@ class MeshHealthTest {
   }
 
   @Test
-  void aClockThatStaysBehindIsReportedAfterAMinute() {
+  void aClockThatFallsBehindAndStaysThereIsReportedAfterAMinute() {
     nodes.put("n", State.ALIVE);
+    clocks.put("n", 0L);
     write("a", "n", Duration.ZERO);
     time.runFor(Duration.ofMinutes(2));
     clocks.put("n", -600L);
