@@ -53,11 +53,13 @@ class MoveToAnotherEtcdIT {
       cluster.until(
           LIMIT, "it has saved its peer", () -> Files.exists(peers) && FileFacts.size(peers) > 0);
       late.kill();
+      // An election between the copy and its comparison would make the stores differ.
+      cluster.until(LIMIT, "the survivor leads", moved::saysItLeads);
 
       Outcome copied =
           Outcome.inRealTime(
               "migrate", "--from", "etcd://" + old.endpoint(), "--to", "etcd://" + next.endpoint());
-      assertThat(copied.code()).as(copied.err()).isZero();
+      assertThat(copied.code()).as(copied.out() + copied.err()).isZero();
       configure("ring-1", next);
       stop(moved);
       moved.start();
