@@ -67,7 +67,7 @@ public record OlderDaemons(List<String> hosts, boolean upgraded) {
             unnamed > 0 ? " and " + unnamed + " more" : "");
   }
 
-  /** The same, and what to do about it. */
+  /** Which hosts run an older daemon, and what to do about it. */
   public String advice() {
     return describe() + ". Stop the daemon there, and start it with this release.";
   }

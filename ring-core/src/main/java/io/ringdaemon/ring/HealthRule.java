@@ -67,7 +67,7 @@ final class HealthRule {
     private boolean learns; // its timeout follows from the period
     private long timeout;
     private boolean clockBehind;
-    private boolean isClockKnown;
+    private boolean clockInTime; // its last reading wasn't behind; false before the first
     private OptionalLong lateSince = OptionalLong.empty(); // it returned, or its clock fell behind
     private long clockAhead; // seconds; 0 within tolerance
     private long steps; // timestamps in a row that are one second after the one before
@@ -205,13 +205,12 @@ final class HealthRule {
   }
 
   private static void noteClock(Note note, long ahead, long nanos) {
-    boolean wasInTime = note.isClockKnown && !note.clockBehind;
-    note.isClockKnown = true;
     note.clockAhead = ahead > CLOCK_AHEAD ? ahead : 0;
     note.clockBehind = ahead < -CLOCK_BEHIND;
-    if (wasInTime && note.clockBehind) {
+    if (note.clockInTime && note.clockBehind) {
       note.lateSince = OptionalLong.of(nanos);
     }
+    note.clockInTime = !note.clockBehind;
   }
 
   private void judgeHealth(

@@ -175,6 +175,15 @@ class MeshHealthTest {
   }
 
   @Test
+  void aClockThatWasSlowFromTheStartIsReportedWithItsSecondHeartbeat() {
+    write("foreign", "", Duration.ofSeconds(35));
+    time.runFor(Duration.ofSeconds(5));
+    write("foreign", "", Duration.ofSeconds(35));
+    time.runFor(Duration.ofSeconds(1));
+    assertThat(view("foreign").clockOff()).isTrue();
+  }
+
+  @Test
   void theWarningAboutAClockEndsWithTheNextHeartbeatAfterItsCorrection() {
     write("foreign", "", Duration.ofMinutes(-10));
     time.runFor(Duration.ofSeconds(5));
