@@ -18,6 +18,11 @@ public interface Command {
     return true;
   }
 
+  /** Whether its answer waits for a disk, so that a leader may take long although it works. */
+  default boolean waitsForDisk() {
+    return !isRepeatable();
+  }
+
   /** About how many bytes it takes, if that is more than a few hundred. */
   default int memory() {
     return 0;

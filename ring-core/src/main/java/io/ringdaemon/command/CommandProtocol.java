@@ -66,6 +66,10 @@ public final class CommandProtocol<C extends Command, T> {
 
   static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(4);
   static final Duration STORE_TIMEOUT = Duration.ofSeconds(10);
+
+  /** Replaces both for a command that waits for a disk, as long as its leader answers. */
+  static final Duration DISK_TIMEOUT = Duration.ofSeconds(30);
+
   static final int MAX_REDIRECTS = 3;
   static final int MAX_PENDING = 5_000;
 
@@ -536,7 +540,7 @@ public final class CommandProtocol<C extends Command, T> {
       }
     }
     for (ClientRequest<C> pending : List.copyOf(clientRequests.values())) {
-      if (now - pending.startedAt >= CLIENT_TIMEOUT.toNanos()) {
+      if (now - pending.startedAt >= timeout(pending, now).toNanos()) {
         timeOut(pending, todo);
       }
     }
@@ -548,12 +552,29 @@ public final class CommandProtocol<C extends Command, T> {
         } else if (now - task.applySent >= RETRY_INTERVAL.toNanos() && retriesLeft-- > 0) {
           apply(task, now, todo);
         }
-      } else if (task.running && now - task.startedAt >= STORE_TIMEOUT.toNanos()) {
+      } else if (task.running && now - task.startedAt >= timeout(task).toNanos()) {
         Result<T> stuck = Result.storeUnanswered(view.version());
         todo.addAll(onExecuted(task.request.id(), stuck, now, view));
       }
     }
     return todo;
+  }
+
+  private Duration timeout(Task<C> task) {
+    return task.request.command().waitsForDisk() ? DISK_TIMEOUT : STORE_TIMEOUT;
+  }
+
+  private Duration timeout(ClientRequest<C> pending, long now) {
+    boolean isWorkedOn =
+        pending.leader.isEmpty()
+            ? tasks.containsKey(pending.request.id())
+            : leaderAnswers(pending, now);
+    return isWorkedOn && pending.request.command().waitsForDisk() ? DISK_TIMEOUT : CLIENT_TIMEOUT;
+  }
+
+  private boolean leaderAnswers(ClientRequest<C> pending, long now) {
+    return respondingLeader.equals(pending.leader)
+        && now - lastLeaderResponse < LEADER_TIMEOUT.toNanos();
   }
 
   private void timeOut(ClientRequest<C> pending, List<Directive<C, T>> todo) {
@@ -567,10 +588,8 @@ public final class CommandProtocol<C extends Command, T> {
       long now,
       ClusterView<C> view,
       List<Directive<C, T>> todo) {
-    boolean alive =
-        respondingLeader.equals(pending.leader)
-            && now - lastLeaderResponse < LEADER_TIMEOUT.toNanos();
-    boolean silent = !alive && now - pending.lastResponse >= LEADER_TIMEOUT.toNanos();
+    boolean silent =
+        !leaderAnswers(pending, now) && now - pending.lastResponse >= LEADER_TIMEOUT.toNanos();
     pending.outcomeUnknown |= silent;
     Optional<NodeLife> other =
         view.leader().filter(node -> !pending.leader.equals(Optional.of(node)));

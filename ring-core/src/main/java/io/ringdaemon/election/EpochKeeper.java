@@ -18,6 +18,9 @@ import java.util.concurrent.TimeoutException;
 final class EpochKeeper {
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  /** Nobody waits for a check, and a slow disk has other files to write before it. */
+  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(20);
+
   private final World world;
   private final EpochStore store;
   private long known;
@@ -34,7 +37,7 @@ final class EpochKeeper {
 
   /** Reads the stored epoch. Never fails. */
   CompletionStage<Void> load() {
-    return withTimeout(store.load())
+    return withTimeout(store.load(), TIMEOUT)
         .thenCompose(
             epoch ->
                 tooHigh(epoch.orElse(0))
@@ -104,7 +107,7 @@ final class EpochKeeper {
       problem = problem(Obstacle.Kind.EPOCH_UNREADABLE, "used", refusal);
       return CompletableFuture.failedFuture(refusal);
     }
-    return save(epoch + 1).thenRun(() -> known = Math.max(known(), epoch));
+    return save(epoch + 1, TIMEOUT).thenRun(() -> known = Math.max(known(), epoch));
   }
 
   /** Another node reported an epoch. */
@@ -112,7 +115,7 @@ final class EpochKeeper {
     if (loaded && epoch > known() && !tooHigh(epoch)) {
       known = epoch;
       if (epoch > saved || tooHigh(saved)) {
-        var unused = save(epoch);
+        var unused = save(epoch, TIMEOUT);
       }
     }
   }
@@ -126,10 +129,10 @@ final class EpochKeeper {
   }
 
   /** Writes finish in order. So on a slow disk, a later one must not carry a lower epoch. */
-  private CompletionStage<Void> save(long atLeast) {
+  private CompletionStage<Void> save(long atLeast, Duration timeout) {
     long epoch = tooHigh(lastSent) ? atLeast : Math.max(atLeast, lastSent);
     lastSent = epoch;
-    return withTimeout(store.save(epoch))
+    return withTimeout(store.save(epoch), timeout)
         .whenComplete(
             (done, failure) -> {
               if (failure == null) {
@@ -147,22 +150,22 @@ final class EpochKeeper {
         .thenCompose(
             done ->
                 loaded
-                    ? save(Math.max(saved, known)).handle((ok, failure) -> "")
+                    ? save(Math.max(saved, known), CHECK_TIMEOUT).handle((ok, failure) -> "")
                     : CompletableFuture.completedFuture(""))
         .thenAccept(done -> {});
   }
 
-  private <T> CompletionStage<T> withTimeout(CompletionStage<T> work) {
+  private <T> CompletionStage<T> withTimeout(CompletionStage<T> work, Duration timeout) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     var timer =
         world
             .loop()
             .after(
-                TIMEOUT,
+                timeout,
                 () ->
                     answer.completeExceptionally(
                         new TimeoutException(
-                            "no answer from the disk for " + TIMEOUT.toSeconds() + " s")));
+                            "no answer from the disk for " + timeout.toSeconds() + " s")));
     work.whenComplete(
         (value, failure) -> {
           timer.cancel();

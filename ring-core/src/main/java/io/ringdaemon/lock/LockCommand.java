@@ -106,6 +106,18 @@ public sealed interface LockCommand extends Command {
     }
   }
 
+  /** Whether it changes sessions or keys. A renewal only restarts a timer. */
+  default boolean writes() {
+    return this instanceof Transaction transaction
+        ? !transaction.operations.stream().allMatch(it -> it.verb().reads())
+        : this instanceof CreateSession || this instanceof DestroySession;
+  }
+
+  @Override
+  default boolean waitsForDisk() {
+    return writes();
+  }
+
   @Override
   default boolean needsLeader() {
     return true;

@@ -130,13 +130,14 @@ public final class VirtualTime {
       if (node != null) {
         node.busyUntil = Math.max(node.busyUntil, now + node.spent);
         node.spent = 0;
+        node.blocked = 0;
       }
     }
   }
 
   private AtomicBoolean add(long delay, Node node, Runnable work) {
     AtomicBoolean cancelled = new AtomicBoolean();
-    long due = now + Math.max(0, delay);
+    long due = now + Math.max(0, delay) + (running == null ? 0 : running.blocked);
     queue.add(new Task(due, due, order++, node, work, cancelled));
     if (node != null) {
       node.waiting++;
@@ -155,6 +156,7 @@ public final class VirtualTime {
     private long busyUntil;
     private long cost;
     private long spent;
+    private long blocked;
     private int waiting;
     private boolean stopped;
 
@@ -189,6 +191,12 @@ public final class VirtualTime {
     /** The task that runs takes this much longer: its elapsed time goes on, later tasks wait. */
     public void work(Duration duration) {
       spent += duration.toNanos();
+    }
+
+    /** Like {@link #work}, but the tasks that it starts from now on are due that much later. */
+    public void block(Duration duration) {
+      work(duration);
+      blocked += duration.toNanos();
     }
 
     /** Whether its tasks take time. */

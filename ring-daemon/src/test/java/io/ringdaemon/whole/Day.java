@@ -5,6 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.web.TextResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
 
 /** An ordinary event. docs/ordinary-days.md has a row with its title in each table. */
 record Day(String title, Consumer<Workload> script) {
@@ -30,7 +32,8 @@ record Day(String title, Consumer<Workload> script) {
           new Day("The leader's host is paused for 2 s", work -> pauseLeader(work, 1)),
           new Day(
               "The leader's host is paused for 2 s, four times in 30 s",
-              work -> pauseLeader(work, 4)));
+              work -> pauseLeader(work, 4)),
+          new Day("Each sync of all disks takes 2 s, for ten minutes", Day::slowDisks));
 
   /** What a day has cost, or may cost. */
   record Cost(int changes, Duration vacancy, Duration rest, int messages) {
@@ -229,6 +232,34 @@ record Day(String title, Consumer<Workload> script) {
       first.freeze(ofSeconds(2));
       work.cluster.runFor(ofSeconds(9));
     }
+  }
+
+  /** Meanwhile clients make changes. Each must succeed at its first attempt. */
+  private static void slowDisks(Workload work) {
+    WholeCluster cluster = work.cluster;
+    int starts = work.ledger.starts();
+    int turns = work.turns();
+    long end = cluster.time.nanoTime() + ofMinutes(10).toNanos();
+    cluster.hosts.forEach(host -> host.slowDisk(ofSeconds(2)));
+    for (int round = 0; cluster.time.nanoTime() < end; round++) {
+      SimHost host = cluster.any(cluster.hosts);
+      String session = succeed(host, "PUT", "/v1/session/create", "{}").path("ID").asString();
+      assertThat(succeed(host, "PUT", "/v1/kv/lock?acquire=" + session, "").asBoolean()).isTrue();
+      assertThat(succeed(host, "PUT", "/v1/kv/lock?release=" + session, "").asBoolean()).isTrue();
+      succeed(host, "PUT", "/api/v1/pools/spare", "{'items': ['item-%d']}".formatted(round));
+      succeed(host, "DELETE", "/api/v1/pools/spare", "");
+      cluster.runFor(cluster.between(0, 10_000));
+    }
+    cluster.hosts.forEach(host -> host.slowDisk(Duration.ZERO));
+    assertThat(work.ledger.starts() - starts)
+        .as("starts, of which each is the cron job's")
+        .isEqualTo(work.turns() - turns);
+  }
+
+  private static JsonNode succeed(SimHost host, String method, String target, String body) {
+    TextResponse answer = host.ask(method, target, body);
+    assertThat(answer.status()).as("%s %s: %s", method, target, answer.body()).isBetween(200, 299);
+    return WholeCluster.json(answer);
   }
 
   @Override

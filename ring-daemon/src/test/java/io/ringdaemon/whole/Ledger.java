@@ -19,6 +19,7 @@ final class Ledger {
   private final Map<String, Long> epochs = new HashMap<>();
   private final Map<String, Long> restsSince = new TreeMap<>();
   private long longestRest;
+  private int starts;
 
   /**
    * False while the network may be split in a cluster without voters. Then each side does all work.
@@ -53,6 +54,7 @@ final class Ledger {
               epochs.getOrDefault(work, 0L) + (work.equals(LeadCommandModel.WORK) ? 0 : 1));
     }
     epochs.merge(work, epoch, Math::max);
+    starts++;
     holders.computeIfAbsent(work, any -> new ArrayList<>()).add(program);
     longestRest = Math.max(longestRest, now() - restsSince.getOrDefault(work, now()));
     restsSince.remove(work);
@@ -72,6 +74,11 @@ final class Ledger {
 
   List<String> workOf(Program program) {
     return holders.keySet().stream().filter(it -> holdersOf(it).contains(program)).toList();
+  }
+
+  /** How often any work has begun. */
+  int starts() {
+    return starts;
   }
 
   long lastEpoch(String work) {

@@ -43,6 +43,8 @@ public final class SimDisk {
   private int faultAt = -1;
   private Runnable fault = () -> {};
   private boolean isFull;
+  private boolean isBroken;
+  private Runnable onSync = () -> {};
 
   public SimDisk(InstantSource clock, RandomGenerator chance) {
     this.clock = clock;
@@ -72,6 +74,16 @@ public final class SimDisk {
 
   public void setFull(boolean full) {
     isFull = full;
+  }
+
+  /** Unlike a full disk, it also fails writes into the space that a log has taken in advance. */
+  void setBroken(boolean broken) {
+    isBroken = broken;
+  }
+
+  /** Runs {@code action} in each sync from now on. */
+  void onSync(Runnable action) {
+    onSync = action;
   }
 
   /** The names of all files that were ever written. */
@@ -138,6 +150,9 @@ public final class SimDisk {
       if (mount == this && steps++ == faultAt) {
         fault.run();
       }
+      if (isBroken) {
+        throw new IOException("Input/output error");
+      }
       if (isFull && needsRoom) {
         throw new IOException("No space left on device");
       }
@@ -146,6 +161,9 @@ public final class SimDisk {
 
     @Override
     public void sync(Path path) throws IOException {
+      if (mount == this) {
+        onSync.run();
+      }
       if (!Files.isDirectory(path)) {
         syncedFiles.put(inode(path), Content.of(path));
         return;

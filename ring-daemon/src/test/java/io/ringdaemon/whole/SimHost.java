@@ -37,7 +37,7 @@ public final class SimHost {
   public final String name;
   public final SimDisk disk;
   final List<Program> programs = new ArrayList<>();
-  private final WholeCluster cluster;
+  final WholeCluster cluster;
   private final int number;
   private List<String> settings;
   private Duration clockError = Duration.ZERO;
@@ -163,6 +163,12 @@ public final class SimHost {
   /** No write or sync returns for this long. */
   void hangDisk(Duration time) {
     process.threads.disk.freeze(time);
+  }
+
+  /** Each sync of the running daemon takes this long. */
+  void slowDisk(Duration sync) {
+    VirtualTime.Node thread = process.threads.disk;
+    disk.onSync(() -> thread.block(thread.inside() ? sync : Duration.ZERO));
   }
 
   void setClockError(Duration error) {

@@ -110,6 +110,11 @@ final class Workload {
         .isTrue();
   }
 
+  /** How many turns of the cron job have begun. */
+  int turns() {
+    return turns.size();
+  }
+
   private void watchLeaders() {
     long now = cluster.time.nanoTime();
     List<SimHost> leaders = cluster.leaders();
