@@ -6,6 +6,7 @@ import io.ringdaemon.job.JobCodec.LeaderRequest;
 import io.ringdaemon.member.LeaderCommands;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobResult;
+import io.ringdaemon.table.DiskWait;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -64,7 +65,11 @@ record EditAttempts(
       String nextId = mayBeMade && !edit.hasDigestBefore() ? id : commands.retryId();
       world.loop().after(PAUSE, () -> send(next, nextId));
     } else if (mayBeMade) {
-      String why = Result.unknown("", "The answer of the leader or the store is missing").why();
+      String cause =
+          result.outcome() == Result.Outcome.REFUSED && result.why().startsWith(DiskWait.UNWRITABLE)
+              ? result.why()
+              : "The answer of the leader or the store is missing";
+      String why = Result.unknown("", cause).why();
       answer.completeExceptionally(
           new TimeoutException(why).initCause(new UnknownOutcomeException(why)));
     } else {

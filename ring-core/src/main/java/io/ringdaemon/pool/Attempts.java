@@ -6,6 +6,7 @@ import io.ringdaemon.pool.PoolCodec.LeaderRequest;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
+import io.ringdaemon.table.DiskWait;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -64,7 +65,9 @@ final class Attempts {
                   || givesUp.getAsBoolean()
                   || (mayBeMade && request.getEditId() == 0)) {
                 return CompletableFuture.completedFuture(
-                    mayBeMade && result.getDecision() != Decision.DONE ? UNKNOWN : result);
+                    mayBeMade && result.getDecision() != Decision.DONE
+                        ? unknownAfter(result)
+                        : result);
               }
               PoolRequest next =
                   mayBeMade
@@ -77,6 +80,16 @@ final class Attempts {
               world.loop().after(PAUSE, () -> pause.complete(null));
               return pause.thenCompose(over -> send(next, nextId));
             });
+  }
+
+  private static PoolResult unknownAfter(PoolResult last) {
+    return last.getReason().contains(DiskWait.UNWRITABLE) && !last.getUnknown()
+        ? UNKNOWN.toBuilder()
+            .setReason(
+                last.getReason()
+                    + " The change may or may not be made. Check before you repeat it.")
+            .build()
+        : UNKNOWN;
   }
 
   /** A single attempt, which never fails. {@code id} is empty for a new one. */

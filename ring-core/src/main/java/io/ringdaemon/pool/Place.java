@@ -39,10 +39,7 @@ interface Place {
   /** Whether a version that was made in this room can be stored here now. */
   boolean accepts(Room room, Pool version);
 
-  /**
-   * Completes with the version once it is committed, or with a refusal. With an edit, that includes
-   * a disk.
-   */
+  /** Completes with the version once it is committed, or with a refusal. */
   CompletionStage<Result<Version>> store(Author author, boolean hasEdit);
 
   /** Adds a stored version to the decision on an edit, so that the client's daemon can show it. */

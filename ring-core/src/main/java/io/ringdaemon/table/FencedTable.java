@@ -696,11 +696,6 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   }
 
   @Override
-  public CompletionStage<Void> sync() {
-    return CompletableFuture.completedFuture(null);
-  }
-
-  @Override
   public void stop() {
     stopped = true;
     watch.cancel();

@@ -298,11 +298,6 @@ final class MovableTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   }
 
   @Override
-  public CompletionStage<Void> sync() {
-    return form().sync();
-  }
-
-  @Override
   public boolean isGossiped() {
     return false;
   }

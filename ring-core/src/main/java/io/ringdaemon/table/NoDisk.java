@@ -37,6 +37,11 @@ public class NoDisk<V> implements TableDisk<V> {
   }
 
   @Override
+  public Optional<String> failure() {
+    return Optional.empty();
+  }
+
+  @Override
   public long founded() {
     return founded;
   }

@@ -136,6 +136,12 @@ public final class SavedTable<V extends EntryMap<?, V>> {
     }
   }
 
+  /** Completes when the stored table is on the disk. The store's watch may not have run yet. */
+  CompletionStage<Void> sync() {
+    save();
+    return disk.sync();
+  }
+
   /** Completes when the stored table and these changes are on the disk. */
   CompletionStage<Void> flush(V changes) {
     giveWay();

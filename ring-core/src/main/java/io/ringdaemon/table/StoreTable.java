@@ -101,11 +101,6 @@ record StoreTable<V extends EntryMap<?, V>>(
   }
 
   @Override
-  public CompletionStage<Void> sync() {
-    return CompletableFuture.completedFuture(null);
-  }
-
-  @Override
   public boolean isSealed() {
     return values.isSealed(key);
   }

@@ -27,4 +27,10 @@ public interface TableDisk<V> extends Holds, Lineage<V>, EditNotes {
 
   /** Replaces the copy now. Completes when it would survive a power loss. */
   CompletionStage<Void> flush(Copy<V> copy);
+
+  /** Completes when the latest copy would survive a power loss. Fails if it can't be written. */
+  CompletionStage<Void> sync();
+
+  /** Why the last write failed; empty if it didn't. Any thread. */
+  Optional<String> failure();
 }

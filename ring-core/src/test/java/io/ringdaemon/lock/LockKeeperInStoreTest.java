@@ -16,6 +16,7 @@ import io.ringdaemon.lock.Operation.Verb;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Health.Reason;
+import io.ringdaemon.table.NoDisk;
 import io.ringdaemon.table.TableStore;
 import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.VirtualTime;
@@ -65,6 +66,7 @@ class LockKeeperInStoreTest {
                           KEY,
                           self,
                           1 << 20,
+                          new NoDisk<>(LockTable.EMPTY),
                           SavedLocks.NONE,
                           Optional.empty()),
                       () -> LockNodes.ring(health, time.now()),

@@ -19,6 +19,7 @@ import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.table.NoDisk;
 import io.ringdaemon.table.TableStore;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.token.Tokens;
@@ -166,6 +167,7 @@ final class LockNodes {
                           KEY,
                           new NodeLife(name, 1),
                           3 << 20,
+                          new NoDisk<>(LockTable.EMPTY),
                           saved,
                           Optional.empty()),
                       LockNodes.this::ring,

@@ -10,6 +10,7 @@ import io.ringdaemon.lifecycle.LifecyclerConfig;
 import io.ringdaemon.lifecycle.TokenStore;
 import io.ringdaemon.lock.LockContext;
 import io.ringdaemon.lock.LockMember;
+import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.LockView;
 import io.ringdaemon.lock.SavedLocks;
@@ -21,6 +22,7 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingCodec;
 import io.ringdaemon.ring.AnnouncedHashes;
 import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.table.NoDisk;
 import io.ringdaemon.table.TableStore;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.token.HashFunction;
@@ -157,6 +159,7 @@ final class TestMembers {
                   new Key<>("locks", LockTableCodec.INSTANCE),
                   self,
                   1 << 20,
+                  new NoDisk<>(LockTable.EMPTY),
                   SavedLocks.NONE,
                   Optional.empty()),
               member,

@@ -21,6 +21,7 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.table.NoDisk;
 import io.ringdaemon.table.TableStore;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
@@ -162,6 +163,7 @@ class StoredLocksTest {
                         KEY,
                         new NodeLife(name, 1),
                         1 << 20,
+                        new NoDisk<>(LockTable.EMPTY),
                         SavedLocks.NONE,
                         Optional.empty()),
                     () -> nobody,

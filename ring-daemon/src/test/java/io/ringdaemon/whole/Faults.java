@@ -135,13 +135,9 @@ final class Faults {
   private void blackout() {
     referee.edit(other);
     Runnable powerOff = () -> cluster.hosts.forEach(SimHost::powerOff);
-    if (cluster.chance.nextBoolean() && cluster.layout.voters() > 0) {
+    if (cluster.chance.nextBoolean()) {
       powerOff.run();
     } else {
-      cluster.runFor(
-          cluster.layout.voters() > 0
-              ? Duration.ZERO
-              : ofSeconds(1)); // only voters save before they confirm
       victim.disk.afterSteps(cluster.chance.nextInt(8), powerOff);
       cluster.until("the power fails", () -> !victim.runs());
     }
@@ -162,7 +158,13 @@ final class Faults {
 
   /** The daemon is restarted afterwards, as its warning says. */
   private void fullDisk() {
-    during(() -> victim.disk.setFull(true));
+    victim.disk.setFull(true);
+    if (cluster.layout.voters() == 0 && cluster.leader() == victim) {
+      referee.editOrBeRefused(other);
+    } else {
+      referee.edit(other);
+    }
+    cluster.runFor(length);
     victim.stopForRestart();
   }
 

@@ -14,6 +14,8 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -101,15 +103,16 @@ class PowerLossTest {
     }
   }
 
-  private static WholeCluster cluster(long seed) {
-    return new WholeCluster(seed, Layout.ONE_VOTER);
+  static List<Layout> layouts() {
+    return List.of(Layout.ONE_HOST, Layout.ONE_VOTER);
   }
 
-  @Test
+  @ParameterizedTest
+  @MethodSource("layouts")
   @Tag("slow")
-  void whatAVoterHasConfirmedSurvivesAndNoFileIsDamaged() {
+  void whatWasConfirmedSurvivesAndNoFileIsDamaged(Layout layout) {
     int steps;
-    try (WholeCluster cluster = cluster(0)) {
+    try (WholeCluster cluster = new WholeCluster(0, layout)) {
       SimDisk disk = new Run(cluster, Integer.MAX_VALUE).host.disk;
       steps = disk.steps();
       assertThat(disk.writtenNames())
@@ -118,17 +121,19 @@ class PowerLossTest {
               "clock",
               "default.tokens.json",
               "default.epoch",
-              "default.vote",
               "default.pools",
               "default.large-pools",
               "default.pool-pieces",
               "default.elections",
               "default.jobs",
-              "default.strong-locks",
-              "job-errors");
+              "job-errors")
+          .containsAll(
+              layout.voters() > 0
+                  ? List.of("default.vote", "default.strong-locks")
+                  : List.of("default.locks"));
     }
     for (int step : Sample.of(IntStream.rangeClosed(0, steps).boxed().toList(), 5, 0)) {
-      try (WholeCluster cluster = cluster(step)) {
+      try (WholeCluster cluster = new WholeCluster(step, layout)) {
         new Run(cluster, step).assertNothingIsLost();
       } catch (AssertionError lost) {
         throw new AssertionError("after step " + step + " of " + steps, lost);

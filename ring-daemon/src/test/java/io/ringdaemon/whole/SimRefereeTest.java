@@ -67,7 +67,7 @@ class SimRefereeTest {
   @Test
   @Tag("slow")
   void whatWasConfirmedSurvivesBlackouts() throws IOException {
-    for (long seed : List.of(0L, 1L, 10L, 20L)) {
+    for (long seed : List.of(0L, 1L, 2L, 4L, 10L, 20L)) {
       SimReferee.run(seed, "blackout");
     }
   }

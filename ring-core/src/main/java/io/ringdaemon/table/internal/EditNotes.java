@@ -1,7 +1,5 @@
 package io.ringdaemon.table.internal;
 
-import java.util.concurrent.CompletionStage;
-
 /** Keeps an operator's edits from being lost in silence. Confined to the loop. */
 public interface EditNotes {
   /**
@@ -12,9 +10,4 @@ public interface EditNotes {
 
   /** Keeps edits that a merge has undone, in words. The first line names them. */
   void keepUndoneEdits(String text);
-
-  /**
-   * Completes when the latest copy is on the disk, or the disk has failed or is slow. Never fails.
-   */
-  CompletionStage<Void> sync();
 }

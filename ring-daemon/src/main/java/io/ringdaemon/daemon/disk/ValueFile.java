@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * table.
  *
  * <p><b>Threading:</b> created off the loop, then confined to it. <b>Bounds:</b> at most five
- * writes and 1 MB a second, apart from {@link #flush}.
+ * writes and 1 MB a second, apart from {@link #flush} and {@link #sync}.
  */
 public final class ValueFile<V> {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
@@ -47,6 +48,9 @@ public final class ValueFile<V> {
 
   /** A value that doesn't change is written again after this time, to renew the header's date. */
   private static final Duration REWRITE_INTERVAL = Duration.ofDays(1);
+
+  /** A write that has waited through so many touches, and so for 20 s or more, counts as failed. */
+  private static final int MAX_WAITING_TOUCHES = 3;
 
   /** What the file had, and until when the node that wrote it ran. */
   public record Saved<V>(V value, Instant until) {}
@@ -66,6 +70,8 @@ public final class ValueFile<V> {
   private boolean stopped;
   private CompletionStage<Void> lastWrite = CompletableFuture.completedFuture(null);
   private @Nullable PeriodicTask touches;
+  private int waitingTouches; // since a write has last ended
+  private volatile Optional<Reserve> reserve = Optional.empty();
   private volatile int lastSize;
   private volatile String failure = "";
 
@@ -222,9 +228,35 @@ public final class ValueFile<V> {
     dir.kept().keep(KeptFiles.Kind.REPLACED, file, () -> itsHeader.before(format.encode(earlier)));
   }
 
-  /** Completes when the latest value is on the disk. */
-  CompletionStage<Void> sync() {
-    return unsaved && value != null ? write(value) : lastWrite;
+  /** Takes the space that {@link #flush} and {@link #sync} use if the disk is full. Blocks. */
+  public void takeReserve() {
+    reserve = Optional.of(new Reserve(dir, FileFacts.name(file)));
+  }
+
+  /** Whether a write has needed the reserve. Any thread. */
+  public boolean usesReserve() {
+    return reserve.filter(Reserve::released).isPresent();
+  }
+
+  /**
+   * Completes when the latest value is on the disk. Fails if it can't be written, or the disk
+   * hangs.
+   */
+  public CompletionStage<Void> sync() {
+    if (waitingTouches >= MAX_WAITING_TOUCHES) {
+      return CompletableFuture.failedFuture(new IOException(failure));
+    }
+    boolean isWritten = value == null || (!unsaved && failure.isEmpty());
+    return (isWritten ? lastWrite : writeLatest())
+        .exceptionallyCompose(
+            failed -> {
+              reserve.ifPresent(Reserve::release);
+              return writeLatest();
+            });
+  }
+
+  private CompletionStage<Void> writeLatest() {
+    return write(Objects.requireNonNull(value));
   }
 
   /**
@@ -240,10 +272,19 @@ public final class ValueFile<V> {
     }
   }
 
-  /** Writes the value without a pause. Completes when it, or a later one, is on the disk. */
+  /**
+   * Writes the value without a pause. Completes when it, or a later one, is on the disk. After a
+   * failure, the reserve's space is free for the next attempt.
+   */
   public CompletionStage<Void> flush(Supplier<V> latest) {
     replace(latest);
-    return write(latest);
+    return write(latest)
+        .whenComplete(
+            (done, failed) -> {
+              if (failed != null) {
+                reserve.ifPresent(Reserve::release);
+              }
+            });
   }
 
   private void replace(Supplier<V> latest) {
@@ -275,7 +316,10 @@ public final class ValueFile<V> {
     lastWrite =
         dir.writeBy(file, () -> writeNow(latest.get(), next, isLast))
             .whenComplete(
-                (done, failed) -> failure = failed == null ? "" : Failures.message(failed));
+                (done, failed) -> {
+                  waitingTouches = 0;
+                  failure = failed == null ? "" : Failures.message(failed);
+                });
     return lastWrite;
   }
 
@@ -317,6 +361,10 @@ public final class ValueFile<V> {
   }
 
   private void touch() {
+    if (!lastWrite.toCompletableFuture().isDone() && ++waitingTouches >= MAX_WAITING_TOUCHES) {
+      failure = "the disk hasn't answered for 20 s";
+      return;
+    }
     long age = world.now().toEpochMilli() - header.written();
     if (failure.isEmpty() && Math.abs(age) < REWRITE_INTERVAL.toMillis()) {
       FileTime now = FileTime.from(world.now());

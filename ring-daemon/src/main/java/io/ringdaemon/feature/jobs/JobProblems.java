@@ -231,7 +231,7 @@ final class JobProblems {
                         "Jobs can't be saved: " + why + ".",
                         !ring.isGossiped()
                             ? "This host has no current copy for a restore of the store."
-                            : "Without voters they can run twice if all daemons restart. With voters none begins unless most can save it.",
+                            : "None begins unless the leader, or with voters a majority, can save it.",
                         "Fix data_dir.")));
     if (ring.file().filter(it -> it.usesReserve() && it.failure().isEmpty()).isPresent()) {
       problems.add(
@@ -239,7 +239,7 @@ final class JobProblems {
               ProblemCode.DISK_FAILING,
               "disk full",
               "Jobs couldn't be saved, so the space reserved for them is used up.",
-              "None begins unless a majority of voters can save it.",
+              "None begins unless the leader, or with voters a majority, can save it.",
               "Free space in data_dir, and restart the daemon."));
     }
     ring.member()

@@ -49,7 +49,6 @@ record JobRing(
     RingMember ring = runtime.member();
     RingStore place = runtime.store();
     boolean runs = ring.election().isPresent();
-    boolean votes = ring.majority().isPresent();
     if (!takesPart(ring)) {
       return new JobRing(
           ring,
@@ -64,7 +63,7 @@ record JobRing(
     Optional<TableStore> led = runtime.leaderTables();
     Optional<TableFile<JobTable>> file =
         place.gossip().isPresent()
-            ? Optional.of(openFile(node, name, votes))
+            ? Optional.of(openFile(node, name, true))
             : led.map(
                 any ->
                     openFile(node, RingValue.JOB_ENTRIES.file(place.ring()), false)

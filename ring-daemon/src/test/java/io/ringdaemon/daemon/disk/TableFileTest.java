@@ -63,16 +63,20 @@ class TableFileTest {
   }
 
   @Test
-  void anEditDoesNotWaitForADiskThatHangs() {
+  void aSyncUsesTheReserveAndThenFailsWithTheCause() throws Exception {
+    Path obstacle = Files.createDirectory(folder.resolve("ring.jobs"));
     TableFile<JobTable> file = file();
-    CompletableFuture<String> hanging = new CompletableFuture<>();
-    var unused = dir.write(folder.resolve("other"), hanging::join);
     loop.execute(() -> file.save(new Copy<>(JobTable.EMPTY, true)));
 
     assertThat(CompletableFuture.supplyAsync(file::sync, loop).thenCompose(it -> it))
+        .failsWithin(Duration.ofMinutes(1))
+        .withThrowableThat()
+        .withMessageContaining("Is a directory");
+    assertThat(folder.resolve("ring.jobs.reserve")).doesNotExist();
+    Files.delete(obstacle);
+    assertThat(CompletableFuture.supplyAsync(file::sync, loop).thenCompose(it -> it))
         .succeedsWithin(Duration.ofMinutes(1));
-    assertThat(folder.resolve("ring.jobs")).doesNotExist();
-    hanging.complete("");
+    assertThat(file.failure()).isEmpty();
   }
 
   @Test

@@ -37,6 +37,7 @@ import io.ringdaemon.pool.PoolMember;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
+import io.ringdaemon.table.NoDisk;
 import io.ringdaemon.table.SimStore;
 import io.ringdaemon.table.TableStore;
 import io.ringdaemon.table.internal.FencedStore;
@@ -318,6 +319,7 @@ public final class SimNode {
             LOCKS,
             new NodeLife(name, life()),
             16 << 20,
+            new NoDisk<>(LockTable.EMPTY),
             SavedLocks.NONE,
             strong),
         member,

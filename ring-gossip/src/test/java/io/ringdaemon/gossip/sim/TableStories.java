@@ -11,6 +11,7 @@ import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockContext;
 import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockResult;
+import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.Operation;
 import io.ringdaemon.lock.SavedLocks;
@@ -19,6 +20,7 @@ import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobResult.Decision;
 import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.table.NoDisk;
 import io.ringdaemon.table.TableStore;
 import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
@@ -104,6 +106,7 @@ final class TableStories {
                             new Key<>("locks", LockTableCodec.INSTANCE),
                             new NodeLife(name, node.life()),
                             1 << 20,
+                            new NoDisk<>(LockTable.EMPTY),
                             SavedLocks.NONE,
                             Optional.empty()),
                         node.member(),
