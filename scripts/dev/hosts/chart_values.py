@@ -58,7 +58,7 @@ def lacking(values: str, scope: str) -> list[str]:
     objects = render("config.locks.enabled=true," + values)
     [config] = parse(daemon_set(objects)["spec"]["template"]["metadata"]["annotations"]["ring-daemon/config"])
     rows = [line.split(" | ") for line in RECOMMENDED.read_text().splitlines()[2:]]
-    paths = [row[0].split("=")[0].replace("*", "default") for row in rows if row[1] in ("always", "lasting", "new", scope)]
+    paths = [row[0].split("=")[0].replace("*", "default") for row in rows if row[1] in ("always", "new", scope)]
     return [path for path in paths if not functools.reduce(lambda block, name: block.get(name, {}), path.split("."), config)]
 
 

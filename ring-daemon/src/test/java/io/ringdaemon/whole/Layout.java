@@ -28,7 +28,6 @@ public record Layout(String name, int hosts, int voters, int patience) {
     return """
         node_name: host-%d
         data_dir: /var/lib/ring-daemon
-        restart_grace: 30s
         memberlist: {bind_addr: %s, cluster_label: whole, allow_insecure: true, join_members: %s}
         pools: {workers_may_create: true}
         locks: {enabled: true, strong: %b}

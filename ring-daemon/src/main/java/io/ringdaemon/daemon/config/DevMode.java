@@ -33,6 +33,7 @@ public final class DevMode {
     defaults.put(List.of("data_dir"), "'" + folder.toString().replace("'", "''") + "'");
     RecommendedOption.of(Set.of(Scope.ALWAYS, Scope.NEW))
         .forEach(it -> defaults.put(it.path(), it.value()));
+    defaults.put(List.of("restart_grace"), "0s"); // nothing is kept that a restart could resume
     defaults.put(List.of("memberlist", "bind_port"), "0");
     for (String ring : config.rings().keySet()) {
       defaults.put(List.of("rings", ring, "tokens_observe_period"), "0s");

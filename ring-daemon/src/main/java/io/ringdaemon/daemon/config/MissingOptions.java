@@ -27,7 +27,7 @@ public final class MissingOptions {
             .collect(
                 Collectors.joining(
                     "\n",
-                    "This file lacks options that new clusters get. Add their lines, within a block if the file has it already.\nDo that on one host after the other: restart it, and wait until it is ready. To do without one, set it to false or 0s.\n\n",
+                    "This file lacks options that new clusters get. Add their lines, within a block if the file has it already.\nDo that on one host after the other: restart it, and wait until it is ready. To do without one, set it to false.\n\n",
                     "\n"));
   }
 

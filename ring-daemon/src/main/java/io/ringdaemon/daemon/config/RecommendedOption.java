@@ -26,8 +26,6 @@ public record RecommendedOption(
   public enum Scope {
     ALWAYS,
 
-    /** To a daemon that keeps its data, unlike {@code run --dev}. */
-    LASTING,
 
     /** Only to a new cluster, because it widens rights. */
     NEW,

@@ -179,7 +179,7 @@ record NodeSetup(
   }
 
   private List<RecommendedOption> recommended(Scope... further) {
-    Set<Scope> scopes = EnumSet.of(Scope.ALWAYS, Scope.LASTING, Scope.NEW);
+    Set<Scope> scopes = EnumSet.of(Scope.ALWAYS, Scope.NEW);
     scopes.addAll(List.of(further));
     if (cluster.store().isPresent()) {
       scopes.add(Scope.STORE);

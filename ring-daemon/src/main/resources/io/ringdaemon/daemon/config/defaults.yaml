@@ -10,7 +10,7 @@ data_dir: data
 
 # How long this node's instances keep their keys while its daemon restarts, 0s to 10m. 0s: a restart is a stop and a start, and
 # moves the keys twice. SIGUSR1 and "systemctl restart" announce a restart. Can be reloaded.
-restart_grace: 0s
+restart_grace: 30s
 
 # When a process on this host crashes, move its work as soon as the daemon has verified that the work has ended. false: the work
 # moves only when its lease has expired. See docs/jobs-reference.md.
