@@ -155,7 +155,7 @@ def measure(part: Callable[[list[int]], None]) -> None:
     print(part.__name__, flush=True)
     with (
         tempfile.TemporaryDirectory() as folder,
-        cluster(pathlib.Path(folder, "log"), settings=["locks.enabled=true", "locks.strong=true"]) as pids,
+        cluster(pathlib.Path(folder, "log"), settings=["locks.enabled=true"]) as pids,
         holders(pathlib.Path(folder)) as lost,
     ):
         connections = [connect(port) for port in PORTS]

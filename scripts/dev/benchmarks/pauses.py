@@ -118,7 +118,7 @@ def holders(folder: pathlib.Path) -> Iterator[Callable[[], int]]:
 def main() -> None:
     with (
         tempfile.TemporaryDirectory() as folder,
-        cluster(pathlib.Path(folder, "log"), settings=["locks.enabled=true", "locks.strong=true"]) as pids,
+        cluster(pathlib.Path(folder, "log"), settings=["locks.enabled=true"]) as pids,
         holders(pathlib.Path(folder)) as lost,
     ):
         both = [daemons(pids), etcd([int(pid) for pid in sys.argv[1:]])]

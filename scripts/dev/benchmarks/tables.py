@@ -151,7 +151,7 @@ def main() -> None:
             jobs(Meter(pids))
             at_rest(pids)
         del connections.own
-        with cluster(log, settings=["locks.enabled=true", "locks.strong=true"]) as pids:
+        with cluster(log, settings=["locks.enabled=true"]) as pids:
             until("locks have their room", lambda: ask("PUT", "/v1/kv/large", "x" * 400_000))
             locks(Meter(pids))
             pools(Meter(pids))

@@ -64,9 +64,9 @@ def lacking(values: str, scope: str) -> list[str]:
 
 def check_recommended_options() -> None:
     """A daemon can't see the processes of other pods, so it has no proof of a crash. With etcd, an upgrade must turn nothing on."""
-    check(lacking("", "voters") == ["quick_failover"], "the chart has the recommended options")
-    chosen = ",etcd.healthFromMesh=true,etcd.jobsAsEntries=true,config.locks.strong=true"
-    check(lacking(ETCD + chosen, "store") == ["quick_failover"], "with etcd it has them after three more values")
+    check(lacking("", "always") == ["quick_failover"], "the chart has the recommended options")
+    chosen = ",etcd.healthFromMesh=true,etcd.jobsAsEntries=true"
+    check(lacking(ETCD + chosen, "store") == ["quick_failover"], "with etcd it has them after two more values")
 
 
 def text_in(secret: Object, key: str) -> str:

@@ -33,10 +33,6 @@ pools:
   fallback_urls: [{{ include "ring-daemon.fallbackUrl" . | quote }}]
   # With one voter, only a long lease bridges the replacement of its pod.
   fallback_skips_min_lease: {{ not (or .Values.singleNode (hasKey (.Values.config.pools | default dict) "min_lease")) }}
-{{- if and (.Values.config.locks | default dict).enabled (not $etcd) }}
-locks:
-  strong: true
-{{- end }}
 rings:
   default:
     key_hash: mixed

@@ -41,7 +41,7 @@ public final class MissingOptions {
   }
 
   static List<RecommendedOption> find(DaemonConfig config, List<Layer> layers) {
-    return RecommendedOption.of(EnumSet.complementOf(EnumSet.of(Scope.NEW, Scope.RETIRED))).stream()
+    return RecommendedOption.of(EnumSet.of(Scope.ALWAYS, Scope.STORE)).stream()
         .flatMap(option -> places(option, config, layers))
         .filter(option -> !Layer.anySets(layers, option.path()))
         .toList();
@@ -52,7 +52,7 @@ public final class MissingOptions {
       RecommendedOption option, DaemonConfig config, List<Layer> layers) {
     List<String> rings =
         config.rings().entrySet().stream()
-            .filter(it -> fits(option.scope(), it.getValue()))
+            .filter(it -> isLedInOneStore(it.getValue()))
             .map(Map.Entry::getKey)
             .toList();
     boolean mayMeet =
@@ -68,18 +68,15 @@ public final class MissingOptions {
                           Layer.anySets(layers, List.of("rings", name))
                               ? List.of("rings", name)
                               : ADMIN_RING));
-      case "locks" ->
-          config.locks().ringIn(config).filter(rings::contains).map(any -> option).stream();
       case "memberlist" -> rings.stream().limit(1).map(any -> option);
       default -> Stream.of(option);
     };
   }
 
-  private static boolean fits(Scope scope, RingConfig ring) {
-    boolean inOneStore =
-        ring.kvstore().usesEtcdOrConsul() && ring.kvstore().store() != KvStoreConfig.Store.MULTI;
+  private static boolean isLedInOneStore(RingConfig ring) {
     return ring.register()
         && ring.leaderElection().enabled()
-        && (scope == Scope.STORE ? inOneStore : !ring.leaderElection().voters().isEmpty());
+        && ring.kvstore().usesEtcdOrConsul()
+        && ring.kvstore().store() != KvStoreConfig.Store.MULTI;
   }
 }

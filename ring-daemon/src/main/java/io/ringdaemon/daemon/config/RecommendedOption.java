@@ -26,16 +26,15 @@ public record RecommendedOption(
   public enum Scope {
     ALWAYS,
 
-
     /** Only to a new cluster, because it widens rights. */
     NEW,
-
-    VOTERS,
 
     /** To a ring in etcd or Consul. */
     STORE,
     /** Nowhere any more, but {@code init} must recognize the files in which it has written it. */
-    RETIRED
+    RETIRED,
+    RETIRED_WITH_VOTERS,
+    RETIRED_WITH_STORE
   }
 
   /** Those with one of these scopes, in the table's order. */

@@ -164,13 +164,19 @@ record NodeSetup(
   }
 
   String configuration() {
-    return configuration(recommended());
+    return configuration(recommended(List.of()));
   }
 
   /** What earlier releases wrote, which recommended other options. */
   List<String> earlierConfigurations() {
+    List<Scope> retired = new ArrayList<>(List.of(Scope.RETIRED));
+    if (cluster.store().isPresent()) {
+      retired.add(Scope.RETIRED_WITH_STORE);
+    } else if (!cluster.ring().voters().isEmpty()) {
+      retired.add(Scope.RETIRED_WITH_VOTERS);
+    }
     List<RecommendedOption> byAge =
-        recommended(Scope.RETIRED).stream()
+        recommended(retired).stream()
             .sorted(Comparator.comparing(it -> ModuleDescriptor.Version.parse(it.since())))
             .toList();
     return IntStream.rangeClosed(0, byAge.size())
@@ -178,13 +184,11 @@ record NodeSetup(
         .toList();
   }
 
-  private List<RecommendedOption> recommended(Scope... further) {
+  private List<RecommendedOption> recommended(List<Scope> further) {
     Set<Scope> scopes = EnumSet.of(Scope.ALWAYS, Scope.NEW);
-    scopes.addAll(List.of(further));
+    scopes.addAll(further);
     if (cluster.store().isPresent()) {
       scopes.add(Scope.STORE);
-    } else if (!cluster.ring().voters().isEmpty()) {
-      scopes.add(Scope.VOTERS);
     }
     return RecommendedOption.of(scopes);
   }

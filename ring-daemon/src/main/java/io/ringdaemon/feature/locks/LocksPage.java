@@ -81,7 +81,7 @@ record LocksPage(DaemonState state, LockService locks) {
             .filter(it -> it.strength().equals("strong"))
             .isPresent();
     return voted
-        ? "During a network partition, only the side with a majority of voters does. A new leader can still miss a lock and grant it again, unless all daemons have locks.strong."
+        ? "During a network partition, only the side with a majority of voters does. A new leader can still miss a lock and grant it again, because these locks aren't strong."
         : "During a network partition, each side can grant the same lock.";
   }
 

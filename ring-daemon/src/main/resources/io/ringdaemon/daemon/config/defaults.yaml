@@ -515,11 +515,10 @@ locks:
   # The ring whose leader grants the locks. They are kept where the ring is stored. Empty: the ring that has locks, or else the first.
   ring: ""
 
-  # Whether a change of locks counts only once a majority of voters has it on disk, so that no lock is granted twice. The ring
-  # needs voters. It takes effect when all daemons that can lead have it, also those that don't serve locks. "init" sets it. In
-  # etcd or Consul the option has another effect: this daemon asks the store before it answers a read, unless the request has
-  # ?stale.
-  strong: false
+  # With voters, a change of locks counts only once a majority of them has it on disk, so that no lock is granted twice. That
+  # takes effect when all daemons that can lead have it, also those that don't serve locks. In etcd or Consul, this daemon asks
+  # the store before it answers a read, unless the request has ?stale. Without voters or a store it has no effect.
+  strong: true
 
 # A DNS server that names the leader and the members of each ring, in the domain ring.internal. See docs/dns.md.
 dns:
