@@ -775,12 +775,12 @@ class Events:
         def add(name: str, size: int) -> bool:
             return self._is_accepted(host, "PUT", f"/kv/{BALLAST}/{name}", os.urandom(size // 2 - 1).hex(), prefix="/v1")
 
-        count = sum(add(f"large-{it}", MAX_VALUE) for it in range(6))
+        count = sum(add(f"large-{it}", MAX_VALUE) for it in range(14))
         with ThreadPoolExecutor(50) as threads:
             count += sum(threads.map(lambda it: add(str(it), 400), range(MAX_SMALL_KEYS)))
         say(f"  has {count} keys of ballast")
         if not 2_000 < count < MAX_SMALL_KEYS:
-            raise BrokenPromise(f"strong locks must take 4 MiB, but have taken {count} keys")
+            raise BrokenPromise(f"strong locks must take 8 MiB, but have taken {count} keys")
         holder = self._holders("consul")[0][0]
         self._power_off(holder)
         cluster.await_work()

@@ -2,7 +2,7 @@ package io.ringdaemon.lock;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.lock.LockResult.Failure;
-import io.ringdaemon.table.internal.ChunkingCourier;
+import io.ringdaemon.lock.internal.Capacity;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -36,8 +36,9 @@ public final class LockRules {
   private static final int MAX_LOCK_VALUE = 4 << 10;
 
   /** For strong locks. {@link StrongRules} limits them, and a read may return all of them. */
-  static final LockRules STRONG =
-      new LockRules(Long.MAX_VALUE, ChunkingCourier.MAX_MESSAGE - (512 << 10));
+  static LockRules strong(Capacity capacity) {
+    return new LockRules(Long.MAX_VALUE, capacity.messageBytes() - (512 << 10));
+  }
 
   private static final LockResult TOO_LARGE =
       refused(new Failure(0, true, "the results are too large"));

@@ -22,7 +22,7 @@ import java.util.Map;
  * in each direction, and one for each node and topic. Further ones are dropped.
  */
 public final class ChunkingCourier implements Courier {
-  public static final int MAX_MESSAGE = 8 << 20;
+  public static final int MAX_MESSAGE = 16 << 20;
 
   /** What every release takes as one message. */
   private static final int MAX_FRAME = 768 << 10;
