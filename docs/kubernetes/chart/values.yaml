@@ -19,9 +19,9 @@ etcd:
   client: {secret: "", cert: tls.crt, key: tls.key} # the key as PKCS #8
   user: ""
   password: {secret: "", key: password}
-  # Set both in a new installation. See docs/stores.md, "Large clusters".
+  # Set it in a new installation. See docs/stores.md, "Large clusters".
   healthFromMesh: false
-  jobsAsEntries: false # undone only by "ring-daemon jobs --fold"
+  # jobsAsEntries: false keeps all jobs in one value. See docs/stores.md, "Jobs as entries".
 
 # Namespaces that get the secret ring-daemon-client, with the daemon's URL and the worker's token. They must exist.
 # The release's own namespace always gets it.

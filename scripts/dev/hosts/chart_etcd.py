@@ -8,7 +8,7 @@ from pods import Object
 from waiting import until
 
 VALUES = f"etcd.endpoints={{{SWITCH}:2379}},etcd.serverName=etcd.test,etcd.ca.secret=etcd,etcd.client.secret=etcd,etcd.user=ring,etcd.password.secret=etcd"
-VALUES += ",etcd.healthFromMesh=true,etcd.jobsAsEntries=true"
+VALUES += ",etcd.healthFromMesh=true"
 
 
 def start() -> Object:

@@ -65,8 +65,11 @@ def lacking(values: str, scope: str) -> list[str]:
 def check_recommended_options() -> None:
     """A daemon can't see the processes of other pods, so it has no proof of a crash. With etcd, an upgrade must turn nothing on."""
     check(lacking("", "always") == ["quick_failover"], "the chart has the recommended options")
-    chosen = ",etcd.healthFromMesh=true,etcd.jobsAsEntries=true"
-    check(lacking(ETCD + chosen, "store") == ["quick_failover"], "with etcd it has them after two more values")
+    chosen = ",etcd.healthFromMesh=true"
+    check(lacking(ETCD + chosen, "store") == ["quick_failover"], "with etcd it has them after one more value")
+    for value in ("true", "false"):
+        [config] = parse(daemon_set(render(f"{ETCD},etcd.jobsAsEntries={value}"))["spec"]["template"]["metadata"]["annotations"]["ring-daemon/config"])
+        check(json.dumps(config["rings"]["default"]["jobs_as_entries"]) == value, f"etcd.jobsAsEntries={value} is passed on")
 
 
 def text_in(secret: Object, key: str) -> str:

@@ -148,7 +148,7 @@ class RefereeHost(Host):
 
     def set_store_options(self, has_them: bool) -> None:
         for name in ("health_from_mesh", "jobs_as_entries"):
-            option, without = f"    {name}: true\n", f"    # {name}\n"
+            option, without = f"    {name}: true\n", f"    {name}: false\n"
             self.config.write_text(self.config.read_text().replace(*((without, option) if has_them else (option, without))))
 
     def set_past(self, seconds: int) -> None:

@@ -47,8 +47,8 @@ rings:
     {{- if .Values.etcd.healthFromMesh }}
     health_from_mesh: true
     {{- end }}
-    {{- if .Values.etcd.jobsAsEntries }}
-    jobs_as_entries: true
+    {{- if hasKey .Values.etcd "jobsAsEntries" }}
+    jobs_as_entries: {{ .Values.etcd.jobsAsEntries }}
     {{- end }}
     {{- else }}
     num_tokens: 2048

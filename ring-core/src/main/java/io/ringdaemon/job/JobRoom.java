@@ -110,7 +110,7 @@ final class JobRoom {
             "The store has no room for another job: %d jobs fill its largest value."
                     .formatted(count(table))
                 + remedy
-                + " Or set jobs_as_entries: see docs/stores.md.");
+                + " Or store them as entries: see docs/stores.md.");
   }
 
   /** Shorter versions of the jobs that must drop history so that the table fits the store. */

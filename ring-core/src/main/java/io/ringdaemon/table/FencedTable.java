@@ -82,6 +82,11 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
       return Optional.empty();
     }
 
+    /** Whether a store that is behind the copy has lost anything by that. */
+    default boolean isLoss(Position stored) {
+      return true;
+    }
+
     /** A peer has a later copy than this node. */
     default void onLaterCopy(TableHead head) {}
 
@@ -386,7 +391,9 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
         && world.nanoTime() - Objects.requireNonNull(restore).since
             >= TableBackend.LOCK_TIME.toNanos()) {
       begun.hasReportedRestore = true;
-      backend.reportRestore(kind);
+      if (gate.isLoss(stored)) {
+        backend.reportRestore(kind);
+      }
     }
     long left = due - world.nanoTime();
     if (left <= 0) {

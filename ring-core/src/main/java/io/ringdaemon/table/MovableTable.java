@@ -124,6 +124,25 @@ final class MovableTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   }
 
   private final class Mover implements FencedTable.Gate<V> {
+    private boolean isMigrated; // from when the leader finds that, until it has sealed the value
+
+    /**
+     * {@code migrate} gives the new store the entries as one value, without a head. A backup from
+     * before the move has no head either, but it lacks all that has changed since.
+     */
+    @Override
+    public boolean isLoss(Position stored) {
+      V found = values.get(key);
+      V known = copy.snapshot().table();
+      long movedAt = copy.head().record().getSealed();
+      boolean hasAll =
+          found.merge(known).change().filter(it -> it.entries().size() > it.tombstones()).isEmpty();
+      boolean isLater =
+          movedAt > 0 && found.entries().stream().anyMatch(it -> it.timestamp() > movedAt);
+      isMigrated = stored.head().isEmpty() && !values.isSealed(key) && (hasAll || isLater);
+      return !isMigrated;
+    }
+
     @Override
     public Optional<UnaryOperator<V>> holdOfLeases() {
       return Optional.of(movable::withLeasesHeld);
@@ -160,7 +179,10 @@ final class MovableTable<V extends EntryMap<?, V>> implements SharedTable<V> {
             : CompletableFuture.completedFuture(move.position());
       }
       if (!hasSeal) {
-        store.backend().reportRestore(kind);
+        if (!isMigrated) {
+          store.backend().reportRestore(kind);
+        }
+        isMigrated = false;
         return move.sealAgain(movable::reconciled);
       }
       return pendingFold()

@@ -8,6 +8,7 @@ import io.ringdaemon.daemon.runtime.Machine;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.daemon.runtime.Stores;
+import io.ringdaemon.job.JobTable;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.KvStore.Watch;
@@ -74,10 +75,12 @@ public final class Migration {
 
   /** Writes all that {@code from} holds of the ring into {@code to}. Returns how many instances. */
   public static int copy(Side from, Side to, String ring) {
-    List.of(from, to)
-        .forEach(
-            side -> side.read(ring, RingValue.JOBS)); // fails on a seal, before anything is copied
-    RingValue.ALL.forEach(value -> copy(from, to, ring, value));
+    JobTable jobs = from.jobs(ring);
+    // First, because it fails if they don't fit, or if the target's jobs are entries.
+    to.cas(ring, RingValue.JOBS, held -> held.merge(jobs).value());
+    RingValue.ALL.stream()
+        .filter(value -> !value.equals(RingValue.JOBS))
+        .forEach(value -> copy(from, to, ring, value));
     return from.read(ring, RingValue.INSTANCES).instances().size();
   }
 
@@ -100,8 +103,12 @@ public final class Migration {
 
   /** Compares the ring's locks and jobs, if it has any. */
   public static List<TableState> compareTables(Side from, Side to, String ring) {
-    return RingValue.TABLES.stream()
-        .map(table -> compareTable(from, to, ring, table))
+    return Stream.of(
+            compareTable(
+                RingValue.LOCKS.name(),
+                from.read(ring, RingValue.LOCKS),
+                to.read(ring, RingValue.LOCKS)),
+            compareTable(RingValue.JOBS.name(), from.jobs(ring), to.jobs(ring)))
         .filter(table -> table.entries() > 0)
         .toList();
   }
@@ -137,17 +144,14 @@ public final class Migration {
   /**
    * Tombstones count only if the other store has their entries, because stores keep few or none.
    */
-  private static <V extends Mergeable<V>> TableState compareTable(
-      Side from, Side to, String ring, RingValue<V> table) {
-    V source = from.read(ring, table);
-    V target = to.read(ring, table);
+  private static <V extends Mergeable<V>> TableState compareTable(String name, V source, V target) {
     V compared =
         source.only(
             Stream.of(source, target)
                 .flatMap(it -> it.withoutTombstones(Instant.EPOCH, 0).value().content().stream())
                 .toList());
     int behind = target.merge(compared).change().map(it -> it.content().size()).orElse(0);
-    return new TableState(table.name(), compared.content().size(), behind);
+    return new TableState(name, compared.content().size(), behind);
   }
 
   static List<Entry> compare(RingDesc from, RingDesc to) {
@@ -253,6 +257,14 @@ public final class Migration {
       } catch (IOException full) {
         throw new StoreUnreachable("a folder for the time being can't be made: " + full, full);
       }
+    }
+
+    /** As one value, even if they are entries. */
+    private JobTable jobs(String ring) {
+      RingStore place = Objects.requireNonNull(rings.get(ring), ring);
+      read(ring, RingValue.INSTANCES); // this waits for a store that is starting
+      return await(place, RingValue.JOBS.key(place.key()).name(), place::foldedJobs)
+          .orElseGet(() -> read(ring, RingValue.JOBS));
     }
 
     private <V extends Mergeable<V>> V read(String ring, RingValue<V> value) {

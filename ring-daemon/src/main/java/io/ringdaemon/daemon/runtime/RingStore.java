@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.runtime;
 import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.gossip.store.GossipKvStore;
+import io.ringdaemon.job.JobTable;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.Mergeable;
@@ -16,6 +17,7 @@ import io.ringdaemon.store.consul.ConsulBackend;
 import io.ringdaemon.store.consul.ConsulLock;
 import io.ringdaemon.store.etcd.EtcdStore;
 import io.ringdaemon.store.multi.MultiKvStore;
+import io.ringdaemon.table.StoredEntries;
 import io.ringdaemon.table.TableStore;
 import io.ringdaemon.table.internal.FencedStore;
 import io.ringdaemon.table.internal.TableBackend;
@@ -28,6 +30,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,12 +94,24 @@ public record RingStore(
 
   /** The tables in etcd or Consul that only the holder of the ring's {@link #lock} changes. */
   TableStore fenced(StoreLock lock, GossipKvStore peers) {
-    RemoteKvStore remote = (RemoteKvStore) store;
-    TableBackend backend =
-        remote.tables(
-            lock, this::reportRestore, what -> remote.damageNote(key).add(what, local.now()));
     return new TableStore.Fenced(
-        new FencedStore(local.loop(), backend, peers.liveness(), remote), peers.courier());
+        new FencedStore(local.loop(), backend(lock), peers.liveness(), (RemoteKvStore) store),
+        peers.courier());
+  }
+
+  private TableBackend backend(StoreLock lock) {
+    RemoteKvStore remote = (RemoteKvStore) store;
+    return remote.tables(
+        lock, this::reportRestore, what -> remote.damageNote(key).add(what, local.now()));
+  }
+
+  /** The ring's jobs as one value; empty unless they are entries in etcd or Consul. */
+  public CompletionStage<Optional<JobTable>> foldedJobs() {
+    StoreLock unheld = lock("reader"); // only writes need it
+    return unheld == null
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : StoredEntries.read(
+            backend(unheld), RingValue.JOBS.key(key), RingValue.JOB_ENTRIES.key(key));
   }
 
   /** Whether the ring's jobs have left their one value, as far as this node has read it. */

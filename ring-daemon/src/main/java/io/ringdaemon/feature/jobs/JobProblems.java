@@ -274,7 +274,7 @@ final class JobProblems {
                     "Other programs write the ring %s, whose jobs are entries: %s."
                         .formatted(ring.name(), Wording.names(names)),
                     "Their writes drop the leader's node from the ring, so jobs can't reach it, and services stop.",
-                    "Remove jobs_as_entries, and run \"ring-daemon jobs --fold\" on the leader's host: see docs/stores.md."));
+                    "Set jobs_as_entries: false on all hosts, and run \"ring-daemon jobs --fold\" on the leader's host: see docs/stores.md."));
   }
 
   private static Finding servicesWait(Instant until) {

@@ -60,6 +60,14 @@ record JobRing(
           Optional::empty);
     }
     String name = RingValue.JOBS.file(place.ring());
+    if (place.kvstore().store() == KvStoreConfig.Store.MEMBERLIST) {
+      // If the ring moves to a store again, the jobs that have run until then are the later ones.
+      node.dataDir()
+          .kept()
+          .setAsideUnused(
+              node.dataDir().resolve(RingValue.JOB_ENTRIES.file(place.ring())),
+              "its ring is in gossip now");
+    }
     Optional<TableStore> led = runtime.leaderTables();
     Optional<TableFile<JobTable>> file =
         place.gossip().isPresent()

@@ -320,10 +320,10 @@ rings:
     # periods or more. See docs/stores.md.
     health_from_mesh: false
 
-    # For a ring in etcd or Consul: store each job in its own key, which only the leader writes, instead of all jobs in one. Takes
-    # effect when all daemons of the ring have it, and lasts until "ring-daemon jobs --fold". Needs memberlist.join_through_store.
-    # See docs/stores.md.
-    jobs_as_entries: false
+    # For a ring in etcd or Consul whose daemons have memberlist.join_through_store: store each job in its own key, which only the
+    # leader writes, instead of all jobs in one. Takes effect when all daemons of the ring have it, and lasts until "ring-daemon
+    # jobs --fold". See docs/stores.md.
+    jobs_as_entries: true
 
     # How many instances own each key, 1 to 100.
     replication_factor: 3

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.e2e;
 
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.Sample;
@@ -42,9 +43,11 @@ class JobsInStoreIT {
     options.addAll(
         List.of(
             "--set=memberlist.join_through_store=true",
-            RING + "jobs_as_entries=" + option,
             RING + "health_from_mesh=" + option,
             RING + "num_tokens=2048"));
+    if (!option) {
+      options.add(RING + "jobs_as_entries=false");
+    }
     return cluster.add(name, DaemonProcess.freePort(), options);
   }
 
@@ -127,6 +130,40 @@ class JobsInStoreIT {
       Commands.change(cluster.others(cluster.leader()).get(0), "jobs --fold");
       assertThat(isSealed(store)).isFalse();
       assertHadTurns(cluster, "job-1", "job-10", "job-2");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("stores")
+  void migrateFoldsTheEntriesAndTheNewStoreIsNotTakenForARestoredOne(String kind) throws Exception {
+    String other = kind.equals("etcd") ? "consul" : "etcd";
+    try (StoreProcess from = StoreProcess.start(kind, Files.createDirectory(folder.resolve("from")));
+        StoreProcess to = StoreProcess.start(other, Files.createDirectory(folder.resolve("to")));
+        Cluster cluster = EmbeddedDaemon.cluster(folder)) {
+      DaemonProcess first = start(cluster, from, "one", true);
+      cluster.settled(cluster.nodes, SOON);
+      assertThat(begin(first, "job-1")).startsWith("200");
+      assertThat(isSealed(from)).isTrue();
+      first.terminate();
+      assertThat(first.end()).isZero();
+      cluster.nodes.remove(first);
+
+      Outcome moved =
+          Outcome.of(
+              "migrate",
+              "--from=%s://%s".formatted(kind, from.address()),
+              "--to=%s://%s".formatted(other, to.address()),
+              RING + "kvstore.prefix=" + StoreProcess.PREFIX);
+      assertThat(moved.out()).contains("1 of 1 entries of jobs agree");
+      assertThat(moved.code()).isZero();
+      assertThat(isSealed(to)).isFalse();
+
+      DaemonProcess second = start(cluster, to, "one", true);
+      cluster.settled(cluster.nodes, SOON);
+      assertThat(begin(second, "job-2")).startsWith("200");
+      assertHadTurns(cluster, "job-1");
+      assertThat(isSealed(to)).isTrue();
+      assertThat(second.page("/api/v1/health")).doesNotContain("store_restored", "data_set_aside");
     }
   }
 }

@@ -25,11 +25,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code locks.strong} on two hosts and a witness, which has no option for locks. */
+/** Strong locks on two hosts and a witness, which has no option for locks. */
 @Tag("slow")
 class StrongLocksIT {
   private static final Duration SOON = Duration.ofMinutes(2);
-  private static final String STRONG = "locks.strong=true";
   private static final String ENABLED = "locks.enabled=true";
 
   @TempDir Path folder;
@@ -41,8 +40,8 @@ class StrongLocksIT {
   void locksBecomeStrongAndThenNeedOnlyTheDisksOfMostVoters() throws Exception {
     try (Cluster daemons = new Cluster(folder)) {
       cluster = daemons;
-      DaemonProcess one = start(0, ENABLED, STRONG);
-      DaemonProcess two = start(1, ENABLED);
+      DaemonProcess one = start(0, ENABLED);
+      DaemonProcess two = start(1, ENABLED, "locks.strong=false");
       start(2, "rings.default.register=false");
       cluster.until(SOON, "two is named", () -> one.page("/health").contains("strong: host-1."));
       String session = put(one, "session/create", "{\"Checks\": []}").split("\"", -1)[3];
@@ -53,7 +52,7 @@ class StrongLocksIT {
 
       two.kill();
       cluster.nodes.remove(two);
-      two = start(1, ENABLED, STRONG);
+      two = start(1, ENABLED);
       assertThat(readStrong(two, "leader").body()).contains(session);
       cluster.until(SOON, "two voters count", () -> hasCompleteCopy(1) && hasCompleteCopy(2));
       assertThat(put(one, "kv/last", "confirmed")).startsWith("true");
@@ -68,7 +67,7 @@ class StrongLocksIT {
           Files.delete(file);
         }
       }
-      two = start(1, ENABLED, STRONG);
+      two = start(1, ENABLED);
       DaemonProcess witness = start(2, "rings.default.register=false");
       assertThat(readStrong(two, "last?raw").body()).isEqualTo("confirmed");
       HttpResponse<String> held = readStrong(two, "leader");
@@ -93,19 +92,19 @@ class StrongLocksIT {
   }
 
   @Test
-  void theyHoldFourMebibytesThroughACrashAndALostDisk() throws Exception {
+  void theyHoldEightMebibytesThroughACrashAndALostDisk() throws Exception {
     try (Cluster daemons = new Cluster(folder)) {
       cluster = daemons;
-      DaemonProcess one = start(0, ENABLED, STRONG);
-      DaemonProcess two = start(1, ENABLED, STRONG);
+      DaemonProcess one = start(0, ENABLED);
+      DaemonProcess two = start(1, ENABLED);
       start(2, "rings.default.register=false");
       readStrong(two, "large/0");
       String value = "x".repeat(512 << 10);
-      for (int i = 0; i < 7; i++) {
+      for (int i = 0; i < 15; i++) {
         assertThat(put(one, "kv/large/" + i, value)).startsWith("true");
       }
-      assertThat(put(one, "kv/large/rest", value.substring(800))).startsWith("true");
-      assertThat(put(one, "kv/more", "x".repeat(200))).contains("may take 4 MiB");
+      assertThat(put(one, "kv/large/rest", value.substring(1_600))).startsWith("true");
+      assertThat(put(one, "kv/more", "x".repeat(200))).contains("may take 8 MiB");
       cluster.until(SOON, "a warning", () -> two.page("/health").contains("locks is 99 % full"));
       assertThat(two.page("/metrics")).containsPattern("fullness_ratio\\{table=\"locks\"} 0\\.99");
       String session = put(two, "session/create", "{\"Checks\": []}").split("\"", -1)[3];
@@ -118,11 +117,11 @@ class StrongLocksIT {
       for (String name : List.of("default.strong-locks", "default.locks")) {
         Files.deleteIfExists(folder.resolve("host-1").resolve(name));
       }
-      one = start(0, ENABLED, STRONG);
-      DaemonProcess blank = start(1, ENABLED, STRONG);
+      one = start(0, ENABLED);
+      DaemonProcess blank = start(1, ENABLED);
       start(2, "rings.default.register=false");
       for (DaemonProcess node : List.of(one, blank)) {
-        assertThat(readStrong(node, "large/?recurse").body().length()).isGreaterThan(5_500_000);
+        assertThat(readStrong(node, "large/?recurse").body().length()).isGreaterThan(11_000_000);
         assertThat(readStrong(node, "leader").body()).contains(session);
         await(node, "GET", "session/list?consistent", "", it -> it.body().contains(session));
       }
