@@ -37,6 +37,7 @@ final class OwnEntry {
   private Tokens remembered = Tokens.NONE;
   private ReadOnly readOnly = ReadOnly.NEVER;
   private long savedLevel;
+  private Optional<Map<String, String>> settings = Optional.empty();
   private String failingCheck = "";
   private Optional<Restart> restart = Optional.empty();
   private long firstPut = Long.MAX_VALUE;
@@ -56,6 +57,7 @@ final class OwnEntry {
     long updated = saved.readOnly().updated();
     remembered = saved.tokens();
     savedLevel = saved.protocolLevel();
+    settings = saved.settings();
     readOnly = new ReadOnly(saved.readOnly().on(), updated < 0 || updated > now ? now : updated);
   }
 
@@ -136,9 +138,16 @@ final class OwnEntry {
                 .withTimestamp(ring.timestampFor(entry.id(), world.now()), entry.sequence() + 1));
   }
 
+  /** Sets them for the next save. Returns whether that is a change. */
+  boolean settings(Map<String, String> next) {
+    boolean differs = !settings.equals(Optional.of(next));
+    settings = Optional.of(next);
+    return differs;
+  }
+
   /** What must be saved for the next start. */
   SavedInstance toSave() {
-    return new SavedInstance(remembered, readOnly, ProtocolLevel.latest().number());
+    return new SavedInstance(remembered, readOnly, ProtocolLevel.latest().number(), settings);
   }
 
   /** The flag in the ring, or the last known one if the ring has lost it. */

@@ -58,6 +58,7 @@ public final class PartitionMember {
   private final RingMember instances;
   private final long keyHashComponent;
   private final boolean followsKeyHash;
+  private final String key;
   private final Journal journal;
   private final List<Runnable> listeners = new ArrayList<>();
   private final AtomicLong index = new AtomicLong(1);
@@ -104,6 +105,7 @@ public final class PartitionMember {
     this.world = world;
     this.instances = instances;
     this.keyHashComponent = AnnouncedHashes.partitionComponent(key);
+    this.key = key;
     this.followsKeyHash = ownership.isEmpty();
     this.journal = new Journal(log);
     this.ring = PartitionRing.of(name, PartitionRingDesc.EMPTY, world.now(), keyHash);
@@ -140,6 +142,22 @@ public final class PartitionMember {
   private boolean leadsInstances() {
     Optional<Leadership> leadership = instances.leadership();
     return leadership.isEmpty() || leadership.get().selfLeads(world.nanoTime());
+  }
+
+  /** Lets the other owners decide the hash of keys, unless the configuration has written it. */
+  public void adoptKeyHash(boolean written) {
+    if (ownership.isPresent()) {
+      // An instance that announces a hash is about to become an owner.
+      instances.adoptKeyHash(
+          "key_hash of " + key,
+          keyHashComponent,
+          written,
+          it ->
+              it.desc().versions().containsKey(keyHashComponent)
+                  || ring.desc().owners().stream()
+                      .anyMatch(owner -> owner.instance().equals(it.id())),
+          hash -> show(ring.desc(), hash));
+    }
   }
 
   /** Starts to claim this node's partitions, once its instance is ACTIVE. */
@@ -217,9 +235,13 @@ public final class PartitionMember {
   }
 
   private void onValue(PartitionRingDesc value) {
+    show(
+        value, followsKeyHash ? announcedHashes(value).mostCommon(ring.keyHash()) : ring.keyHash());
+    instances.adoptSoon();
+  }
+
+  private void show(PartitionRingDesc value, HashFunction keyHash) {
     PartitionRing before = ring;
-    HashFunction keyHash =
-        followsKeyHash ? announcedHashes(value).mostCommon(before.keyHash()) : before.keyHash();
     if (!value.version().equals(before.version()) || keyHash != before.keyHash()) {
       ring = PartitionRing.of(before.name(), value, world.now(), keyHash);
       compare(before, ring);

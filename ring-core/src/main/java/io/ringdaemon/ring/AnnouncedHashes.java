@@ -53,6 +53,15 @@ public final class AnnouncedHashes {
         && number(instance, InstanceDesc.KEY_HASH) != own.number();
   }
 
+  /** The name of the function that an instance announces in this component. */
+  public static String nameAt(Instance instance, long component) {
+    return nameOf(number(instance, component));
+  }
+
+  private static String nameOf(long number) {
+    return HashFunction.numbered(number).map(String::valueOf).orElse("an unknown hash");
+  }
+
   private static long number(Instance instance, long component) {
     return instance.desc().versions().getOrDefault(component, 0L);
   }
@@ -91,7 +100,7 @@ public final class AnnouncedHashes {
     List<String> ids = used.getValue();
     return "%s at %s%s"
         .formatted(
-            HashFunction.numbered(used.getKey()).map(String::valueOf).orElse("an unknown hash"),
+            nameOf(used.getKey()),
             ids.get(0),
             ids.size() > 1 ? " and %d more".formatted(ids.size() - 1) : "");
   }

@@ -24,6 +24,9 @@ public record RingOptions(
     boolean learnsTimeouts,
     HashFunction keyHash,
     Optional<Spread> spread) {
+  /** Of a ring of daemons in which nobody has chosen one. */
+  public static final int DEFAULT_REPLICATION_FACTOR = 3;
+
   /** How long a registration counts as healthy if this node has never met its host. */
   private static final Duration UNMET_HOST_TIMEOUT = Duration.ofMinutes(1);
 
@@ -87,6 +90,11 @@ public record RingOptions(
   public RingOptions withKeyHash(HashFunction hash) {
     return new RingOptions(
         name, replicationFactor, zoneAware, heartbeatTimeout, learnsTimeouts, hash, spread);
+  }
+
+  public RingOptions withReplicationFactor(int replicas) {
+    return new RingOptions(
+        name, replicas, zoneAware, heartbeatTimeout, learnsTimeouts, keyHash, spread);
   }
 
   /** Whether processes register in this ring, and not daemons. */

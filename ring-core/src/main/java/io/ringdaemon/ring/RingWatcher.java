@@ -326,10 +326,16 @@ public final class RingWatcher {
       disputed = merged.get().disputed();
       show(ring.next(desc::version, now, judgeAll(entries, merged.get().byOrdinal()::get)));
     } else {
-      SortedTokens claims = TokenConflicts.resolve(entries);
-      disputed = claims.disputed();
-      show(Ring.of(ring.options(), desc::version, now, judgeAll(entries, claims::ownedBy), claims));
+      rebuildWith(ring.options());
     }
+  }
+
+  /** Makes a new view that shares nothing with the last one. Not for a listener. */
+  public void rebuildWith(RingOptions next) {
+    List<InstanceDesc> entries = shown.instances();
+    SortedTokens claims = TokenConflicts.resolve(entries);
+    disputed = claims.disputed();
+    show(Ring.of(next, desc::version, world.now(), judgeAll(entries, claims::ownedBy), claims));
   }
 
   /** The instances of the next view. Also renews what this class keeps by ordinal. */

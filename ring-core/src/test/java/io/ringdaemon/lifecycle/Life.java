@@ -44,7 +44,7 @@ final class Life {
         return CompletableFuture.failedFuture(new IOException("no tokens in here"));
       }
       return CompletableFuture.completedFuture(
-          tokens.map(saved -> new SavedInstance(saved, readOnly, level)));
+          tokens.map(saved -> new SavedInstance(saved, readOnly, level, Optional.empty())));
     }
 
     @Override

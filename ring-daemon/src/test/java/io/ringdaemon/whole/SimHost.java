@@ -60,7 +60,7 @@ public final class SimHost {
     settings = List.of(options);
   }
 
-  private DaemonConfig config() {
+  DaemonConfig config() {
     try (FileSystem etc = Jimfs.newFileSystem(Configuration.unix())) {
       Path file = Files.writeString(etc.getPath("/ring-daemon.yaml"), cluster.layout.yaml(number));
       return new ConfigSources(Optional.of(file), false, settings, ShorthandFlags.NONE)

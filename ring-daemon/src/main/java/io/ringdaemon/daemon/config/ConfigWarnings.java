@@ -1,7 +1,6 @@
 package io.ringdaemon.daemon.config;
 
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
-import io.ringdaemon.token.HashFunction;
 import io.ringdaemon.web.http.Accounts;
 import java.util.ArrayList;
 import java.util.List;
@@ -220,8 +219,7 @@ final class ConfigWarnings {
   }
 
   private void instance(Section section, RingConfig ring) {
-    if (ring.replicationFactor() > 1
-        && ring.zoneAwarenessEnabled() == ring.instanceZone().isEmpty()) {
+    if (ring.replicas() > 1 && ring.zoneAwarenessEnabled() == ring.instanceZone().isEmpty()) {
       section.warn(
           "instance_zone",
           ring.zoneAwarenessEnabled()
@@ -245,7 +243,7 @@ final class ConfigWarnings {
         ring.register(),
         "register: true",
         "partitions|min_partition_.*|delete_inactive_partition_after");
-    if (ring.register() && ring.keyHash() == HashFunction.FNV1A) {
+    if (ring.register() && ring.keyHash() != KeyHash.MIXED) {
       section.warn(
           "key_hash",
           "with fnv1a, keys that differ only at the end, such as tenant-001 to tenant-100, nearly all go to one partition: set it to mixed on all owners, which moves most keys once");

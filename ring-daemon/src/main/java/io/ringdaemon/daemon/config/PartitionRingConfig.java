@@ -1,7 +1,6 @@
 package io.ringdaemon.daemon.config;
 
 import io.ringdaemon.partition.PartitionDesc;
-import io.ringdaemon.token.HashFunction;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -22,7 +21,7 @@ public record PartitionRingConfig(
     String key,
     boolean register,
     List<Integer> partitions,
-    HashFunction keyHash,
+    KeyHash keyHash,
     int minPartitionOwnersCount,
     Duration minPartitionOwnersDuration,
     Duration deleteInactivePartitionAfter) {

@@ -2,8 +2,8 @@ package io.ringdaemon.daemon.config;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ringdaemon.internal.StoreOption;
+import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.time.GoDuration;
-import io.ringdaemon.token.HashFunction;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
  *
  * @param key empty: the ring's name; see {@link #storeKey}
  * @param register false: only look, never become a member of this ring
+ * @param replicationFactor 0: a new host takes that of the others; see {@link #replicas}
  * @param instanceId empty: the node's name; see {@link #instanceIdOr}
  * @param instanceAddr the application this daemon speaks for; empty: advertise host and HTTP port
  * @param tokensFilePath empty: a file in the data directory
@@ -28,7 +29,7 @@ public record RingConfig(
     String key,
     boolean register,
     int numTokens,
-    HashFunction keyHash,
+    KeyHash keyHash,
     Duration tokensObservePeriod,
     Duration heartbeatPeriod,
     Duration heartbeatTimeout,
@@ -66,7 +67,7 @@ public record RingConfig(
         "heartbeat_timeout",
         GoDuration.print(heartbeatTimeout),
         "more than heartbeat_period, which is " + GoDuration.print(heartbeatPeriod));
-    InvalidSetting.unlessWithin("replication_factor", replicationFactor, 1, 100);
+    InvalidSetting.unlessWithin("replication_factor", replicationFactor, 0, 100);
     InvalidSetting.unlessWithin("instance_port", instancePort, 0, 65535);
     instanceAddr = HostPort.host(instanceAddr);
     Optional<HostPort> both = HostPort.parse(HostPort.address(instanceAddr));
@@ -113,6 +114,11 @@ public record RingConfig(
       set.add(StoreOption.JOBS_AS_ENTRIES);
     }
     return set;
+  }
+
+  /** The replication factor that a host uses unless it has taken another. */
+  public int replicas() {
+    return replicationFactor == 0 ? RingOptions.DEFAULT_REPLICATION_FACTOR : replicationFactor;
   }
 
   /** The id under which this node registers. */

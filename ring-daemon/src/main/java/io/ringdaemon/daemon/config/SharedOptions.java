@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.config;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.token.HashFunction;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +36,12 @@ public record SharedOptions(
         .map(
             ring ->
                 new SharedOptions(
-                    ring.keyHash(), ring.replicationFactor(), ring.leaderElection().voters()));
+                    ring.keyHash().function(), ring.replicas(), ring.leaderElection().voters()));
+  }
+
+  /** With the settings that a daemon uses, which it may have taken from the other hosts. */
+  public SharedOptions withRing(RingOptions inUse) {
+    return new SharedOptions(inUse.keyHash(), inUse.replicationFactor(), voters, readersSignIn);
   }
 
   /**

@@ -11,9 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -30,7 +33,9 @@ public final class TokensFile implements TokenStore {
       @JsonProperty("read_only") @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean readOnly,
       @JsonProperty("read_only_updated_timestamp") @JsonInclude(JsonInclude.Include.NON_DEFAULT)
           long readOnlyUpdated,
-      @JsonProperty("protocol_level") @JsonInclude(JsonInclude.Include.NON_DEFAULT) long level) {
+      @JsonProperty("protocol_level") @JsonInclude(JsonInclude.Include.NON_DEFAULT) long level,
+      @JsonProperty("settings") @JsonInclude(JsonInclude.Include.NON_NULL)
+          @Nullable Map<String, String> settings) {
     Content {
       tokens = List.copyOf(tokens);
     }
@@ -63,7 +68,8 @@ public final class TokensFile implements TokenStore {
       return new SavedInstance(
           Tokens.of(content.tokens().stream().mapToLong(Long::longValue).toArray()),
           new ReadOnly(content.readOnly(), content.readOnlyUpdated()),
-          content.level());
+          content.level(),
+          Optional.ofNullable(content.settings()).map(Map::copyOf));
     } catch (JacksonException malformed) {
       throw new IllegalArgumentException(malformed);
     }
@@ -75,7 +81,8 @@ public final class TokensFile implements TokenStore {
             instance.tokens().longs().boxed().toList(),
             instance.readOnly().on(),
             instance.readOnly().updated(),
-            instance.protocolLevel()));
+            instance.protocolLevel(),
+            instance.settings().map(TreeMap::new).orElse(null)));
   }
 
   private IOException putAside() {

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.runtime;
 
 import io.ringdaemon.change.PartitionChange;
 import io.ringdaemon.command.Result;
+import io.ringdaemon.daemon.config.KeyHash;
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.daemon.config.PartitionRingConfig;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
@@ -67,12 +68,13 @@ public final class PartitionRuntime {
             store.ring(),
             store.store(),
             store.key(),
-            options.keyHash(),
+            options.keyHash().function(),
             ownership,
             instances,
             courier,
             node.metrics(),
             event -> RingRuntime.log(node, store.ring(), event));
+    member.adoptKeyHash(options.keyHash() != KeyHash.AUTO);
   }
 
   /** For a discovered one. {@code others}: further rings that its owners may belong to. */

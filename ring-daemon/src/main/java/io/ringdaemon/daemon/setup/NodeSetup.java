@@ -330,9 +330,9 @@ record NodeSetup(
           readSecrets(dir, Path.of(keys)),
           config.memberlist().joinMembers(),
           new JoinToken.RingOptions(
-              ring.keyHash(),
+              ring.keyHash().function(),
               ring.register() ? ring.numTokens() : tokens,
-              ring.replicationFactor(),
+              ring.replicas(),
               ring.leaderElection().voters()),
           !HostPort.isLoopback(config.server().httpListenAddress()),
           store);

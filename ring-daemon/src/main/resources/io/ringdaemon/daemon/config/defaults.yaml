@@ -299,9 +299,10 @@ rings:
     # Tokens of this node's instance, 1 to 16384. An instance with twice as many gets twice as many keys.
     num_tokens: 128
 
-    # How keys are hashed: fnv1a, or mixed, which also spreads similar keys such as user-1 and user-2 evenly. All nodes must
-    # agree; with register: false, the hash of the instances is used. A change moves nearly all keys. See docs/rings.md.
-    key_hash: fnv1a
+    # How keys are hashed: fnv1a, or mixed, which also spreads similar keys such as user-1 and user-2 evenly. auto: a new host
+    # takes the hash of the other daemons and keeps it, and otherwise fnv1a. All nodes must agree; with register: false, the hash of
+    # the instances is used. A change moves nearly all keys. See docs/rings.md.
+    key_hash: auto
 
     # How long a new instance waits for conflicting claims to its tokens before it becomes ACTIVE, 0s to 1h.
     tokens_observe_period: 5s
@@ -325,8 +326,8 @@ rings:
     # jobs --fold". See docs/stores.md.
     jobs_as_entries: true
 
-    # How many instances own each key, 1 to 100.
-    replication_factor: 3
+    # How many instances own each key, up to 100. 0: a new host takes the number of the other daemons and keeps it, and otherwise 3.
+    replication_factor: 0
 
     # Choose the owners of a key from different zones.
     zone_awareness_enabled: false
@@ -418,7 +419,7 @@ rings:
 #   key: ""                               # Key in the store, after the prefix, at most 512 characters. Empty: the partition ring's name.
 #   register: true                        # Make this node's instance an owner. false: only observe the partition ring, for example one of Mimir.
 #   partitions: []                        # Numbers of the partitions that this node owns, for example [3, 4]; up to 1000 numbers from 0 to 4095. Empty: the number at the end of its instance's name, such as 3 for store-3.
-#   key_hash: fnv1a                       # How keys are hashed: fnv1a, which puts similar keys into the same partition, or mixed. All owners must agree; with register: false, their hash is used.
+#   key_hash: auto                        # How keys are hashed: fnv1a, which puts similar keys into the same partition, or mixed. auto: a new owner takes the hash of the others and keeps it, and otherwise fnv1a. All owners must agree; with register: false, their hash is used.
 #   min_partition_owners_count: 1         # How many owners a new partition needs to become active, 0 to 100.
 #   min_partition_owners_duration: 10s    # How long a new partition must have had those owners to become active, 0s to 24h.
 #   delete_inactive_partition_after: 13h  # When an inactive partition without owners is deleted, 0s to 8760h. 0s means never.

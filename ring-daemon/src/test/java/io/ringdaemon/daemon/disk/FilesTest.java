@@ -49,7 +49,9 @@ class FilesTest {
       get(store.save(new SavedInstance(tokens, ReadOnly.NEVER)));
       assertThat(Files.readString(file)).isEqualTo("{\"tokens\":[1,3,4294967295]}");
       assertThat(get(store.load())).hasValue(new SavedInstance(tokens, ReadOnly.NEVER));
-      SavedInstance readOnly = new SavedInstance(tokens, new ReadOnly(true, 7), 18);
+      SavedInstance readOnly =
+          new SavedInstance(
+              tokens, new ReadOnly(true, 7), 18, Optional.of(Map.of("key_hash", "mixed")));
       get(store.save(readOnly));
       assertThat(Files.readString(file))
           .isEqualTo(

@@ -1,6 +1,5 @@
 package io.ringdaemon.daemon.e2e;
 
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.Sample;
@@ -14,6 +13,7 @@ import io.ringdaemon.table.internal.Seal;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,7 +137,8 @@ class JobsInStoreIT {
   @MethodSource("stores")
   void migrateFoldsTheEntriesAndTheNewStoreIsNotTakenForARestoredOne(String kind) throws Exception {
     String other = kind.equals("etcd") ? "consul" : "etcd";
-    try (StoreProcess from = StoreProcess.start(kind, Files.createDirectory(folder.resolve("from")));
+    try (StoreProcess from =
+            StoreProcess.start(kind, Files.createDirectory(folder.resolve("from")));
         StoreProcess to = StoreProcess.start(other, Files.createDirectory(folder.resolve("to")));
         Cluster cluster = EmbeddedDaemon.cluster(folder)) {
       DaemonProcess first = start(cluster, from, "one", true);

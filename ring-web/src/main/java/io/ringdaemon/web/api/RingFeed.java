@@ -82,7 +82,10 @@ final class RingFeed {
   /** The event for a client that has the state {@code before}, or none if that is null. */
   EncodedEvent event(@Nullable State before, State now) {
     synchronized (now) {
-      if (before != null) {
+      // A change has no settings, so a client needs the whole ring if the node has taken others.
+      if (before != null
+          && before.head.keyHash().equals(now.head.keyHash())
+          && before.head.replicationFactor() == now.head.replicationFactor()) {
         return now.changes.computeIfAbsent(before, earlier -> change(earlier, now));
       }
       EncodedEvent whole = now.whole.get();
