@@ -1,5 +1,7 @@
 package io.ringdaemon.lock;
 
+import io.ringdaemon.member.CopyAge;
+import io.ringdaemon.ring.Ring;
 import io.ringdaemon.table.LeaderTable;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,14 +10,20 @@ import java.util.List;
 /**
  * The sessions and keys that a node had on its disk when it started. With them, locks in gossip
  * survive a restart of all nodes.
- *
- * @param until when the node last ran
  */
-public record SavedLocks(LockTable table, Instant until) {
-  public static final SavedLocks NONE = new SavedLocks(LockTable.EMPTY, Instant.EPOCH);
+public record SavedLocks(LockTable table, CopyAge age) {
+  public static final SavedLocks NONE =
+      new SavedLocks(LockTable.EMPTY, new CopyAge(Instant.EPOCH, Duration.ZERO));
 
   /** A node that was off for longer has failed, even if no other node was there to see it. */
   private static final Duration MAX_RESTART = Duration.ofMinutes(1);
+
+  /**
+   * See {@link CopyAge#isSuperseded}. A peer that has restored the same copy has added one index.
+   */
+  boolean isSuperseded(LockTable known, Ring ring, String node, Instant now) {
+    return age.isSuperseded(known.index() > table.index() + 1, ring, node, now);
+  }
 
   /**
    * The entries to merge into {@code known}, which is what the peers have. None if the peers may
@@ -23,6 +31,7 @@ public record SavedLocks(LockTable table, Instant until) {
    */
   LockTable toRestore(LockTable known, String node, Instant now, LockRules rules) {
     long index = table.index();
+    Instant until = age.until();
     if (known.tombstones() >= LeaderTable.MAX_TOMBSTONES
         && known.entries().stream().noneMatch(one -> one.isTombstone() && one.index() <= index)) {
       return LockTable.EMPTY;

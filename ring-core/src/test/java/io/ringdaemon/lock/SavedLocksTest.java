@@ -6,6 +6,7 @@ import static io.ringdaemon.lock.LockNodes.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.lock.Operation.Verb;
+import io.ringdaemon.member.CopyAge;
 import io.ringdaemon.table.LeaderTable;
 import java.time.Duration;
 import java.util.stream.IntStream;
@@ -19,7 +20,7 @@ class SavedLocksTest {
   private SavedLocks held(LockCommand session) {
     all.node("a").done(session);
     all.node("a").done(operation(Verb.LOCK, "s"));
-    return new SavedLocks(all.node("a").table(), all.time.now());
+    return new SavedLocks(all.node("a").table(), new CopyAge(all.time.now(), Duration.ofDays(2)));
   }
 
   private static String holder(LockNodes.Node node) {

@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,6 +62,7 @@ public final class KeptFiles {
   /** Must be done before {@code original} is written again. */
   private record Step(Path original, Action action) {}
 
+  private volatile Consumer<Path> onUnused = file -> {};
   private final Path directory;
   private final Map<Path, Kept> kept = new ConcurrentSkipListMap<>();
   private final Queue<Step> steps = new ConcurrentLinkedQueue<>();
@@ -169,8 +171,14 @@ public final class KeptFiles {
                 "{0} isn''t restored: {1}. The file now ends in .unused.",
                 file,
                 why);
+            onUnused.accept(file);
           }
         });
+  }
+
+  /** Sets who hears of each file that {@link #setAsideUnused} renames from now on. */
+  public void listenToUnused(Consumer<Path> listener) {
+    onUnused = listener;
   }
 
   void keep(Kind kind, Path original, Supplier<List<byte[]>> content) {

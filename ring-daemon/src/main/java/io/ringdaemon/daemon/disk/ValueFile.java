@@ -111,19 +111,26 @@ public final class ValueFile<V> {
    * @param maxAge how long peers remember deletions
    */
   public Optional<Saved<V>> load(Duration maxAge, long maxBytes) {
-    Instant until = Instant.ofEpochMilli(FileFacts.modified(file));
-    boolean isTooOld = isOlderThan(maxAge);
-    // One that is too old is read only to fold its log in, so that the operator can still use it.
-    Optional<V> saved = isTooOld && !Files.exists(files.log()) ? Optional.empty() : read(maxBytes);
-    if (isTooOld) {
-      dir.kept()
-          .setAsideUnused(
-              file,
-              "it is older than " + GoDuration.print(maxAge) + ", so it may have deleted entries");
+    if (isOlderThan(maxAge)) {
+      setAsideAsOlderThan(maxAge);
       dir.kept().check();
       return Optional.empty();
     }
-    return saved.map(it -> new Saved<>(it, until));
+    return load(maxBytes);
+  }
+
+  /** Reads a value whose owner decides what its age means; blocks. */
+  public Optional<Saved<V>> load(long maxBytes) {
+    Instant until = Instant.ofEpochMilli(FileFacts.modified(file));
+    return read(maxBytes).map(it -> new Saved<>(it, until));
+  }
+
+  /** Keeps what the file had for the operator, before it is written again. */
+  public void setAsideAsOlderThan(Duration maxAge) {
+    dir.kept()
+        .setAsideUnused(
+            file,
+            "it is older than " + GoDuration.print(maxAge) + ", so it may have deleted entries");
   }
 
   /**

@@ -22,9 +22,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -59,7 +60,8 @@ public final class LostTables implements Feature {
   private final List<String> tables;
   private final CheckedLines savedRepairs;
   private final List<String> repairs = new ArrayList<>(); // confined to the loop
-  private final List<Loss> losses = new CopyOnWriteArrayList<>(); // those that aren't repaired
+  private final Set<Loss> losses = new CopyOnWriteArraySet<>(); // those that aren't repaired
+  private boolean asks; // confined to the loop
   private volatile boolean stopped;
 
   /** Must come after the files with the names in {@code tables} are opened. Blocks. */
@@ -68,6 +70,7 @@ public final class LostTables implements Feature {
     this.tables = tables;
     this.savedRepairs = new CheckedLines(node.dataDir(), node.dataDir().resolve("repaired-tables"));
     List<String> repaired = savedRepairs.read();
+    node.dataDir().kept().listenToUnused(file -> onUnused(FileFacts.name(file)));
     for (String table : tables) {
       for (Path kept : setAside(table)) {
         Loss loss = new Loss(table, kept, FileFacts.modified(kept));
@@ -81,14 +84,22 @@ public final class LostTables implements Feature {
     node.gossip().ifPresent(gossip -> node.world().loop().execute(() -> start(gossip)));
   }
 
+  /** Old locks are judged only when the peers are known. On the disk's thread. */
+  private void onUnused(String table) {
+    tooOld(table).forEach(kept -> losses.add(new Loss(table, kept, FileFacts.modified(kept))));
+    node.gossip().ifPresent(gossip -> node.world().loop().execute(() -> beginAsking(gossip)));
+  }
+
+  private Stream<Path> tooOld(String table) {
+    return Stream.of(node.dataDir().resolve(table + TOO_OLD))
+        .filter(file -> table.endsWith(".locks") && hasKeys(file));
+  }
+
   private List<Path> setAside(String table) {
     Stream<Path> damaged =
         kept(KeptFiles.Kind.DAMAGED)
             .filter(file -> FileFacts.name(file).matches(Pattern.quote(table) + "(\\.damaged.*)?"));
-    Stream<Path> tooOld =
-        Stream.of(node.dataDir().resolve(table + TOO_OLD))
-            .filter(file -> table.endsWith(".locks") && hasKeys(file));
-    return Stream.concat(damaged, tooOld).toList();
+    return Stream.concat(damaged, tooOld(table)).toList();
   }
 
   private Stream<Path> kept(KeptFiles.Kind kind) {
@@ -119,12 +130,19 @@ public final class LostTables implements Feature {
     courier.receive(
         TOPIC,
         (from, message) -> received(courier, from, new String(message, StandardCharsets.UTF_8)));
-    ask(gossip, 0);
+    beginAsking(gossip);
+  }
+
+  private void beginAsking(Gossip gossip) {
+    if (!asks) {
+      ask(gossip, 0);
+    }
   }
 
   /** Asks the peers from this position on. */
   private void ask(Gossip gossip, long position) {
-    if (stopped || losses.isEmpty()) {
+    asks = !stopped && !losses.isEmpty();
+    if (!asks) {
       return;
     }
     node.answers().execute(() -> losses.removeIf(loss -> Files.notExists(loss.kept)));

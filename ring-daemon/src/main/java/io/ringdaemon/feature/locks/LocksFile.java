@@ -5,9 +5,11 @@ import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.SavedLocks;
+import io.ringdaemon.member.CopyAge;
 import io.ringdaemon.table.NoDisk;
 import io.ringdaemon.table.internal.log.TableFormat;
 import io.ringdaemon.table.internal.log.TableFormat.Content;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -20,13 +22,13 @@ import java.util.concurrent.CompletionStage;
 final class LocksFile extends NoDisk<LockTable> {
   private static final long MAX_BYTES = 2 * LockRuntime.MAX_MEMORY;
 
-  private final NodeContext node;
+  private final Duration retention;
   private final ValueFile<Content<LockTable>> file;
   private boolean isRestored; // until then, the file is left alone
 
   LocksFile(NodeContext node, String name) {
     super(LockTable.EMPTY);
-    this.node = node;
+    this.retention = node.config().memberlist().tombstoneRetention();
     this.file =
         new ValueFile<>(
             node.clusterWorld(), node.dataDir(), name, TableFormat.of(RingValue.LOCKS.codec()));
@@ -34,15 +36,14 @@ final class LocksFile extends NoDisk<LockTable> {
 
   /** Reads a file that a search has found, and leaves it where it is. Blocks. */
   Optional<LockTable> peek() {
-    return file.peek(node.config().memberlist().tombstoneRetention(), MAX_BYTES)
-        .map(it -> it.copy().table());
+    return file.peek(MAX_BYTES).map(it -> it.copy().table());
   }
 
   /** Blocks. */
   SavedLocks load() {
     file.takeReserve();
-    return file.load(node.config().memberlist().tombstoneRetention(), MAX_BYTES)
-        .map(it -> new SavedLocks(it.value().copy().table(), it.until()))
+    return file.load(MAX_BYTES)
+        .map(it -> new SavedLocks(it.value().copy().table(), new CopyAge(it.until(), retention)))
         .orElse(SavedLocks.NONE);
   }
 
@@ -50,6 +51,13 @@ final class LocksFile extends NoDisk<LockTable> {
   void onRestored(LockTable locks) {
     isRestored = true;
     save(new Copy<>(locks, true));
+  }
+
+  @Override
+  public void endHold(boolean used) {
+    if (!used) {
+      file.setAsideAsOlderThan(retention);
+    }
   }
 
   @Override
