@@ -49,6 +49,12 @@ final class PartitionOwnership {
    */
   private static final long RETURN_NANOS = Duration.ofMinutes(10).toNanos();
 
+  /**
+   * After a restart of all daemons, a saved partition has no owners until their hosts are back. If
+   * it were deleted meanwhile, they would create it again as an active one.
+   */
+  private static final Duration OWNERS_RETURN = Duration.ofMinutes(10);
+
   private final World world;
   private final KvStore store;
   private final Key<PartitionRingDesc> key;
@@ -59,6 +65,7 @@ final class PartitionOwnership {
   private final Map<String, Long> unknownSince = new HashMap<>(); // by owner
   private final Set<String> ofOtherPrograms = new HashSet<>(); // owners, when last seen
   private @Nullable PeriodicTask upkeep;
+  private long deletesFrom;
 
   /**
    * @param instances the ring of the instances that own partitions
@@ -84,6 +91,9 @@ final class PartitionOwnership {
   }
 
   void start() {
+    deletesFrom =
+        world.nanoTime()
+            + Math.min(OWNERS_RETURN.toNanos(), config.deleteInactiveAfter().toNanos());
     upkeep = PeriodicTask.startWithRandomDelay(world, INTERVAL, 0.2, this::maintain);
   }
 
@@ -225,6 +235,7 @@ final class PartitionOwnership {
     return partition.state() == PartitionState.INACTIVE
         && !own.contains(partition.number())
         && !config.deleteInactiveAfter().isZero()
+        && world.nanoTime() - deletesFrom >= 0
         && partition.stateSince() < world.now().minus(config.deleteInactiveAfter()).getEpochSecond()
         && ring.owners().stream().noneMatch(owner -> owner.partition() == partition.number());
   }

@@ -4,6 +4,7 @@ import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.PartitionRingConfig;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.PartitionRuntime;
+import io.ringdaemon.daemon.runtime.PartitionsFile;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.Stores;
@@ -85,9 +86,22 @@ final class ConfiguredRings {
     return rings;
   }
 
-  /** On the loop. */
+  /** Reads the saved partitions, so it blocks. */
   Map<String, PartitionRuntime> startPartitionRings(
       NodeContext node, Map<String, RingRuntime> rings) {
+    Map<String, PartitionsFile> files = new LinkedHashMap<>();
+    partitionPlaces.forEach(
+        (name, place) -> {
+          if (Objects.requireNonNull(node.config().partitionRings().get(name)).register()) {
+            files.put(name, new PartitionsFile(node, place));
+          }
+        });
+    return node.create(() -> partitionRings(node, rings, files));
+  }
+
+  /** On the loop. */
+  private Map<String, PartitionRuntime> partitionRings(
+      NodeContext node, Map<String, RingRuntime> rings, Map<String, PartitionsFile> files) {
     Map<String, PartitionRuntime> partitionRings = new LinkedHashMap<>();
     partitionPlaces.forEach(
         (name, place) -> {
@@ -96,7 +110,7 @@ final class ConfiguredRings {
           RingMember instances = Objects.requireNonNull(rings.get(options.ring())).member();
           partitionRings.put(name, new PartitionRuntime(node, place, options, instances));
         });
-    partitionRings.values().forEach(ring -> ring.member().start());
+    files.forEach((name, file) -> Objects.requireNonNull(partitionRings.get(name)).start(file));
     return partitionRings;
   }
 

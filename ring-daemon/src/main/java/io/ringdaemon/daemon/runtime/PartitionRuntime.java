@@ -12,13 +12,16 @@ import io.ringdaemon.node.Courier;
 import io.ringdaemon.partition.OwnerDesc;
 import io.ringdaemon.partition.PartitionRingDesc;
 import io.ringdaemon.web.Changes;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Pairing;
 import io.ringdaemon.web.PartitionRingStatus;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,7 @@ public final class PartitionRuntime {
   private final NodeContext node;
   private final RingStore store;
   private final PartitionMember member;
+  private Optional<PartitionsFile> file = Optional.empty(); // set before it is shared
   private volatile Pairing pairing = Pairing.CONFIGURED;
   private List<RingMember> otherCandidates = List.of();
 
@@ -77,6 +81,17 @@ public final class PartitionRuntime {
     member.adoptKeyHash(options.keyHash() != KeyHash.AUTO);
   }
 
+  /** For an owner. It claims its partitions when those in its file are restored. */
+  public void start(PartitionsFile saved) {
+    file = Optional.of(saved);
+    saved.restoreAndStart(member);
+  }
+
+  public void stop() {
+    file.ifPresent(PartitionsFile::stop);
+    member.stop();
+  }
+
   /** For a discovered one. {@code others}: further rings that its owners may belong to. */
   public void setPairing(Pairing how, List<RingMember> others) {
     pairing = how;
@@ -104,7 +119,12 @@ public final class PartitionRuntime {
                 member.ring().version(),
                 "the owner may be running, because %s. To name the ring of the owners, start with %s"
                     .formatted(doubt.get(), Wording.setDiscovered(store.ring(), "ring=NAME"))))
-        : member.change(change, terms.id(), terms.baseVersions(), terms.actor());
+        : member
+            .change(change, terms.id(), terms.baseVersions(), terms.actor())
+            .thenCompose(
+                result ->
+                    file.map(it -> it.onceSaved(result, member))
+                        .orElseGet(() -> CompletableFuture.completedStage(result)));
   }
 
   private Optional<String> whyItMayRun(String id) {
@@ -134,7 +154,20 @@ public final class PartitionRuntime {
         index,
         store.kvstore().store().word(),
         RingRuntime.events(member.events()),
-        store.problem().stream().toList(),
+        Stream.concat(
+                store.problem().stream(),
+                file.flatMap(PartitionsFile::failure).map(PartitionRuntime::unsaved).stream())
+            .toList(),
         member.keyHashDiffers());
+  }
+
+  private static Finding unsaved(String why) {
+    return new Finding(
+        ProblemCode.DISK_FAILING,
+        Finding.Level.WARNING,
+        "not saved",
+        "Partitions can't be saved: " + why + ".",
+        "Their states and locks may be lost if all daemons stop.",
+        "Fix data_dir.");
   }
 }
