@@ -180,14 +180,6 @@ record ClusterStore(
     return new ClusterStore(address, prefix, access, heartbeatPeriod, heartbeatTimeout, kept);
   }
 
-  /** The options of {@code init} that this store has, and {@code later} lacks. */
-  List<String> optionsLostIn(ClusterStore later) {
-    return access.keySet().stream()
-        .filter(setting -> !later.access.containsKey(setting))
-        .map(setting -> "--" + setting.field + (setting.option.endsWith("_file") ? "-file" : ""))
-        .toList();
-  }
-
   boolean isEtcd() {
     return address.store() == Store.ETCD;
   }

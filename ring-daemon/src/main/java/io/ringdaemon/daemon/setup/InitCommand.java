@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Writes the configuration, a key for gossip and accounts for HTTP, and restarts the service."
           + " Use --hosts on the first host, or --store if you run etcd or Consul: it prints a token. Use --join on the others. If it fails,"
-          + " the host stays as it was. It can be repeated with the same options or with --keep, and with more or fewer --hosts."
+          + " the host stays as it was. It can be repeated, also with more or fewer --hosts, and keeps what it isn't told to change."
     },
     footer = {
       "",
@@ -91,14 +91,16 @@ public final class InitCommand extends CliCommand {
 
   @Option(
       names = "--witness",
+      negatable = true,
       description = "This host only votes: it never leads and owns no keys.")
-  private boolean witness;
+  private Optional<Boolean> witness = Optional.empty();
 
   @Option(
       names = "--open-pages",
+      negatable = true,
       description =
           "Serve pages and API to other hosts, with HTTPS and only to those who sign in. On the first host, also on hosts that join.")
-  private boolean openPages;
+  private Optional<Boolean> openPages = Optional.empty();
 
   @Option(
       names = "--node-name",
@@ -131,10 +133,7 @@ public final class InitCommand extends CliCommand {
       description = "Replace edited files, or leave this host's cluster for another.")
   private boolean force;
 
-  @Option(
-      names = "--keep",
-      description =
-          "Keep this host's name, address, port, --witness, --open-pages and options for the store, unless they are given. It needs no --hosts or --join.")
+  @Option(names = "--keep", description = "Stay in this host's cluster, without --hosts or --join.")
   private boolean keep;
 
   @Mixin private StoreFlags store = new StoreFlags();
@@ -143,10 +142,10 @@ public final class InitCommand extends CliCommand {
   @Parameters(hidden = true)
   private List<String> arguments = List.of();
 
-  /** As given, and with --keep completed from the host's file. */
+  /** As given, and completed from the host's file. */
   private HostOptions host = HostOptions.NONE;
 
-  /** Whether --keep leaves all of them as the file has them. */
+  /** Whether all of them are as the file has them, and its edits may stay. */
   private boolean keepsAll;
 
   @Override
@@ -200,7 +199,7 @@ public final class InitCommand extends CliCommand {
     return keep && hosts.isEmpty() && !store.hasUrl() && !join && !printToken && !renewCertificate;
   }
 
-  /** Empty on a new host. A broken file only matters if its options are to be kept. */
+  /** Empty on a new host. Without --keep, a broken file is written anew, which needs --force. */
   private Optional<HostOptions> presentOptions(Installation installation) throws IOException {
     try {
       return new SetupFiles(installation).isSetUp()
@@ -226,38 +225,28 @@ public final class InitCommand extends CliCommand {
     }
   }
 
-  private JoinToken cluster(Installation installation, boolean keepsOptions) throws IOException {
+  private JoinToken cluster(Installation installation, boolean isSetUp) throws IOException {
     if (isKeepAlone()) {
       new SetupFiles(installation).requireSetUp();
-      return NodeSetup.readToken(installation.dir()).withOpenPages(host.openPages());
+      return NodeSetup.readToken(installation.dir()).withOpenPages(host.hasOpenPages());
     }
-    Optional<JoinToken> kept = keepsOptions ? presentCluster(installation.dir()) : Optional.empty();
+    Optional<JoinToken> kept = isSetUp ? presentCluster(installation.dir()) : Optional.empty();
     if (!join) {
       return ownToken(installation, kept);
     }
     JoinToken token = givenToken(kept);
-    return token.withOpenPages(host.openPages() || (token.openPages() && !keepsOptions));
+    return token.withOpenPages(host.openPages().orElse(token.openPages()));
   }
 
-  /** Says what has become of options that the operator may have meant to stay. */
-  private void reportLostOptions(Path dir, HostOptions given, Optional<HostOptions> before) {
+  /** Names the options that init has written in vain, because a file in conf.d has others. */
+  private void reportOverrides(Path dir) {
     try {
-      before
-          .map(it -> given.dropped(it, HostOptions.read(dir)))
-          .orElse(List.of())
-          .forEach(this::warnOfLoss);
       ConfigSources.withFolderBeside(dir.resolve(NodeSetup.CONFIG))
           .overrides(Map.of())
           .forEach(this::warn);
     } catch (ConfigException broken) {
       warn(broken.problems().get(0));
     }
-  }
-
-  private void warnOfLoss(String option) {
-    warn(
-        "Turned off %s, because this init doesn't repeat it. To keep a host's options, use --keep."
-            .formatted(option));
   }
 
   private void warn(String text) {
@@ -274,10 +263,8 @@ public final class InitCommand extends CliCommand {
   private void setUp(Installation installation) throws IOException {
     var given = new HostOptions(nodeName, address, httpPort, witness, openPages);
     Optional<HostOptions> before = presentOptions(installation);
-    Optional<ClusterStore> storeBefore =
-        before.flatMap(any -> presentCluster(installation.dir())).flatMap(JoinToken::store);
-    host = before.filter(any -> keep).map(given::over).orElse(given);
-    keepsAll = keep && before.equals(Optional.of(host));
+    host = before.map(given::over).orElse(given);
+    keepsAll = (keep || !force) && before.equals(Optional.of(host));
     String name = host.nodeName().or(HostName::find).orElse("");
     require(
         name.matches("[A-Za-z0-9][\\w.-]{0,127}"),
@@ -287,9 +274,9 @@ public final class InitCommand extends CliCommand {
         GoDuration.parse(wait.orElse("0s"))
             .filter(time -> !time.isNegative() && time.compareTo(MAX_WAIT) <= 0);
     require(patience.isPresent(), "Invalid --wait: use a duration up to 24h, such as 10m.");
-    JoinToken cluster = cluster(installation, keep && before.isPresent());
+    JoinToken cluster = cluster(installation, before.isPresent());
     require(
-        !host.witness() || cluster.store().isEmpty(),
+        !host.isWitness() || cluster.store().isEmpty(),
         "A cluster in a store has no voters, so it needs no --witness.");
     long end = System.nanoTime() + patience.orElseThrow().toNanos();
     Interruption.guard(
@@ -311,11 +298,7 @@ public final class InitCommand extends CliCommand {
             }
           }
         });
-    reportLostOptions(installation.dir(), given, before);
-    storeBefore
-        .flatMap(it -> cluster.store().map(it::optionsLostIn))
-        .orElse(List.of())
-        .forEach(this::warnOfLoss);
+    reportOverrides(installation.dir());
   }
 
   private void attempt(
@@ -350,7 +333,7 @@ public final class InitCommand extends CliCommand {
             own,
             !addresses.isOwn(own),
             host.httpPort().orElse(HTTP_PORT),
-            host.witness());
+            host.isWitness());
     if (joins()) {
       greetSeeds(node, entering && !last);
     } else if (entering && cluster.store().isEmpty()) {
@@ -505,15 +488,15 @@ public final class InitCommand extends CliCommand {
               files.label(),
               secrets.get(),
               given.withOptionsOf(own.resolve(NodeSetup.CONFIG)),
-              host.openPages())
-          : adopting.apply(JoinToken.create(given, host.openPages()));
+              host.hasOpenPages())
+          : adopting.apply(JoinToken.create(given, host.hasOpenPages()));
     }
     List<String> listed = HostAddresses.parse(hosts);
     if (!files.isSetUp() || !isOwnCluster(listed, files, own)) {
-      return adopting.apply(JoinToken.create(listed, host.openPages()));
+      return adopting.apply(JoinToken.create(listed, host.hasOpenPages()));
     }
     JoinToken before =
-        JoinToken.create(files.label(), secrets.get(), files.seeds(), host.openPages());
+        JoinToken.create(files.label(), secrets.get(), files.seeds(), host.hasOpenPages());
     JoinToken now = before.withSeeds(listed);
     return HostAddresses.same(now.seeds(), before.seeds()) ? before : now;
   }

@@ -127,14 +127,14 @@ class InitCommandTest {
   }
 
   @Test
-  void keepChangesOnlyWhatItIsTold() throws IOException {
+  void aRepetitionChangesOnlyWhatItIsTold() throws IOException {
     init(3, 2, "--witness", "--open-pages", "--http-port=" + (port + 3));
     Map<Path, String> before = state();
 
-    assertThat(repeat("--keep", "--hosts=" + String.join(",", hosts.subList(0, 3))).out())
+    assertThat(repeat("--hosts=" + String.join(",", hosts.subList(0, 3))).out())
         .contains("Nothing has changed");
     assertThat(repeat("--keep").out()).contains("Nothing has changed");
-    assertThat(Outcome.withInput(token(), "init", "--dir=" + dir, "--keep", "--join").out())
+    assertThat(Outcome.withInput(token(), "init", "--dir=" + dir, "--join").out())
         .contains("Nothing has changed");
     assertThat(state()).isEqualTo(before);
 
@@ -147,27 +147,26 @@ class InitCommandTest {
   }
 
   @Test
-  void keepLeavesAnOptionThatWasEditedByHand() throws IOException {
+  void aRepetitionLeavesAnOptionThatWasEditedByHand() throws IOException {
     init(3, 0);
     Path file = dir.resolve("ring-daemon.yaml");
     Files.writeString(
         file, Files.readString(file).replace("node_name: \"a\"", "node_name: edited"));
 
-    assertThat(repeat("--keep", "--hosts=" + String.join(",", hosts)).code()).isZero();
+    assertThat(repeat("--hosts=" + String.join(",", hosts)).code()).isZero();
     assertThat(config().nodeName()).isEqualTo("edited");
     assertThat(config().memberlist().joinMembers()).hasSize(4);
   }
 
   @Test
-  void withoutKeepEachOptionThatIsTurnedOffIsNamed() {
-    init(3, 2, "--witness", "--open-pages", "--http-port=1234");
+  void aRepetitionTurnsOffWhatItIsToldTo() {
+    init(3, 2, "--witness", "--open-pages");
 
-    assertThat(
-            repeat("--hosts=" + String.join(",", hosts.subList(0, 3)), "--address=" + hosts.get(2))
-                .err())
-        .contains(
-            "Turned off --open-pages", "off --witness", "off --node-name=a", "off --http-port=1234")
-        .doesNotContain("--address");
+    assertThat(repeat("--keep", "--no-open-pages").code()).isZero();
+    assertThat(config().server().tls()).isFalse();
+    assertThat(ring().register()).isFalse();
+    assertThat(repeat("--keep", "--no-witness").code()).isZero();
+    assertThat(ring().register()).isTrue();
   }
 
   @Test

@@ -132,12 +132,13 @@ class InitStoreTest {
           .contains("under the key blue/default", "--auto-compaction-retention=10m");
       JoinToken blue = token();
       assertThat(init(store, "--store-prefix=blue/").out()).contains("Nothing has changed");
-      assertThat(init(store, "--keep").out()).contains("Nothing has changed");
-      assertThat(init(store).err()).contains("another --store or prefix");
+      assertThat(init(store).out()).contains("Nothing has changed");
+      assertThat(init(store, "--store-prefix=collectors").err())
+          .contains("another --store or prefix");
       assertThat(init("--store=etcd://" + other.endpoint(), "--store-prefix=blue").err())
           .contains("another --store or prefix");
       assertThat(token()).isEqualTo(blue);
-      assertThat(init(store, "--force").code()).isZero();
+      assertThat(init(store, "--store-prefix=collectors", "--force").code()).isZero();
       assertThat(token().label()).isNotEqualTo(blue.label());
       assertThat(etcd.get("collectors/default/jobs")).isPresent();
     }
@@ -145,14 +146,12 @@ class InitStoreTest {
 
   @Test
   @Tag("slow")
-  void theStoresAccountStaysWithKeepAndIsNamedWithout() throws Exception {
+  void theStoresAccountStaysInARepetition() throws Exception {
     try (EtcdServer etcd = EtcdServer.start(folder, "--bcrypt-cost=4")) {
       String store = "--store=etcd://" + etcd.endpoint();
       assertThat(initAs(etcd, "ring", "ring").code()).isZero();
 
-      assertThat(init(store, "--keep").out()).contains("Nothing has changed");
-      assertThat(init(store).err())
-          .contains("Turned off --store-user,", "Turned off --store-password-file,");
+      assertThat(init(store).out()).contains("Nothing has changed");
     }
   }
 
