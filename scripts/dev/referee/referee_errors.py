@@ -16,6 +16,7 @@ AWAY = [
     "No leader has decided|The leader hasn't decided|nobody leads now|haven't confirmed the leader",
     "the change may or may not be made|The change may not be stored|isn't visible on this node yet",
     "the leader changed before the result was stored|the store refused it",
+    "the leader can't write to its data_dir",
     "has too much to do|[Tt]oo many changes",
 ]
 OF_POOLS = [

@@ -97,6 +97,7 @@ class Events:
             "lossy-link": self.lossy_link,
             "lose-host": self.lose_host,
             "blackout": self.blackout,
+            "power-cut": self.power_cut,
             "kill-holders": self.kill_holders,
             "crash-loop": self.crash_loop,
             "freeze-holders": self.freeze_holders,
@@ -357,6 +358,11 @@ class Events:
         if any(status not in ("200", "503") for _, status in answers) or not (answers["GET", "200"] and answers["PUT", "200"]):
             raise BrokenPromise("each request must succeed or get 503, and both readers and writers must succeed")
 
+    def power_cut(self) -> None:
+        """Right after the confirmation of an edit. Without voters, only the leader's disk may have it."""
+        self._cluster.edit(self._victim(), draw_items(self._chance))
+        self.blackout()
+
     def blackout(self) -> None:
         say("  cuts the power of all hosts")
         self._cluster.split()
@@ -397,7 +403,7 @@ class Events:
 
     def full_disks(self) -> None:
         hosts = self._edit_with_most_voters()
-        self._cluster.split()  # without voters, runs begin although no disk has them
+        self._cluster.split()  # without voters, a leader may return before the host that has led last
         self._fill_and_restart(hosts)
 
     def damage(self) -> None:
@@ -605,9 +611,11 @@ class Events:
 
     def upgrade(self) -> None:
         """Takes the hosts back to the latest release, and upgrades them again."""
+        for_going_back = ["--set=restart_grace=30s", *([] if self._cluster.setup.can_split else ["--set=locks.strong=true"])]  # as the changelog says
         for launcher in (last_release(), PROGRAM):
             for host in self._rollout():
                 host.launcher = launcher
+                host.options_for_last_release = for_going_back
                 host.restart_daemon()
 
     def reweigh(self) -> None:
@@ -808,7 +816,7 @@ class Events:
         running = self._others(off)
         self._cluster.edit(self._chance.choice(running), draw_items(self._chance))
         if self._cluster.setup.can_split:
-            self._cluster.pause(3)  # no answer has waited for a disk
+            self._cluster.pause(3)  # the answers have waited only for the leader's disk
         return running
 
     def _run_early(self, *hosts: RefereeHost) -> None:

@@ -64,6 +64,7 @@ class RefereeHost(Host):
         self.is_in_past = False  # then commands follow its clock, too
         self.scheduling: list[str] = []  # a command before that of the daemon
         self.starts_workers = True
+        self.options_for_last_release: list[str] = []
         self._options: list[str] = []
         self._stopped: set[subprocess.Popen[bytes]] = set()  # by the referee
         # Only this thread enters the host's network, because "init" lets the daemon serve HTTP on loopback alone.
@@ -81,7 +82,8 @@ class RefereeHost(Host):
         with open(self.folder / "daemon.log", "a") as log:
             log.write(THIS_BUILD if self.launcher == PROGRAM else OLDER_RELEASE)
         env = [*self.scheduling, *(self.own_clock() if self.has_own_clock else ["env"])]
-        self.start("daemon", *env, f"RUNTIME_DIRECTORY={self.folder}", self.launcher, "run", f"--config.file={self.config}", *self._options)
+        options = self._options + ([] if self.launcher == PROGRAM else self.options_for_last_release)
+        self.start("daemon", *env, f"RUNTIME_DIRECTORY={self.folder}", self.launcher, "run", f"--config.file={self.config}", *options)
 
     def run_program(self, name: str, command: list[str]) -> None:
         self.start(name, *self._environment("worker"), "RING_DAEMON_WAIT=10m", *command)
