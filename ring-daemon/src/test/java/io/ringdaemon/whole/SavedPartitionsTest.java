@@ -69,7 +69,7 @@ class SavedPartitionsTest {
     start(two);
 
     assertThat(partitions(two))
-        .containsExactly("ACTIVE", "INACTIVE locked")
+        .containsExactly("active", "inactive locked")
         .isEqualTo(partitions(one));
   }
 
@@ -84,7 +84,7 @@ class SavedPartitionsTest {
         "partition_rings.orders={key_hash: mixed, partitions: [1]}");
     start(two);
 
-    assertThat(partitions(two)).containsExactly("ACTIVE");
+    assertThat(partitions(two)).containsExactly("active");
   }
 
   @Test
@@ -106,6 +106,6 @@ class SavedPartitionsTest {
     cluster.hosts.forEach(SimHost::powerOff);
     start(one);
 
-    assertThat(partitions(one)).containsExactly("ACTIVE");
+    assertThat(partitions(one)).containsExactly("active");
   }
 }

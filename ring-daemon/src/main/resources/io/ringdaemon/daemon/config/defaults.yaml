@@ -326,7 +326,7 @@ rings:
     # jobs --fold". See docs/stores.md.
     jobs_as_entries: true
 
-    # How many instances own each key, up to 100. 0: a new host takes the number of the other daemons and keeps it, and otherwise 3.
+    # How many instances own each key, 0 to 100. 0: a new host takes the number of the other daemons and keeps it, and otherwise 3.
     replication_factor: 0
 
     # Choose the owners of a key from different zones.

@@ -180,8 +180,8 @@ class ConfigRefusalTest {
             "1:13: rings.a.heartbeat_timeout: expected more than heartbeat_period, which is 5s, got"
                 + " \"5s\""),
         wrong(
-            "rings: {a: {replication_factor: 0}}",
-            "1:13: rings.a.replication_factor: expected a whole number from 1 to 100, got 0"),
+            "rings: {a: {replication_factor: -1}}",
+            "1:13: rings.a.replication_factor: expected a whole number from 0 to 100, got -1"),
         wrong(
             "rings: {a: {instance_port: 65536}}",
             "1:13: rings.a.instance_port: expected a whole number from 0 to 65535, got 65536"),
@@ -242,7 +242,7 @@ class ConfigRefusalTest {
           a:
             num_tokens: many
             checks: [{tpc: 'a:1', tcp: 'a:1'}]
-            replication_factor: 0
+            replication_factor: -1
         server: {http_listen_port: 99999, http_listen_address: 0.0.0.0}
         """;
 

@@ -117,7 +117,7 @@ class ConfigValuesTest {
           heartbeat_period: 6s
           heartbeat_timeout: 2m
           health_from_mesh: true
-          jobs_as_entries: true
+          jobs_as_entries: false
           replication_factor: 2
           zone_awareness_enabled: true
           instance_id: app-7
@@ -169,7 +169,7 @@ class ConfigValuesTest {
         on_recovery: [{name: c, command: [cat], webhook: "", format: auto, timeout: 3s, retries: 2}]
       locks:
         enabled: true
-        strong: true
+        strong: false
         ring: admin-api
       partition_rings:
         p:

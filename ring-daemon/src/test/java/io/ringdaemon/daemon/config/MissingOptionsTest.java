@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 class MissingOptionsTest {
-  private static final String DECIDED = "restart_grace: 0s\nquick_failover: false\n";
+  private static final String DECIDED = "quick_failover: false\n";
   private static final String ETCD = "{kvstore: {store: etcd, etcd: {endpoints: ['127.0.0.1:1']}}}";
 
   @TempDir Path folder;
@@ -38,23 +38,19 @@ class MissingOptionsTest {
   }
 
   @Test
-  void votersThatWereSetUpByHandLackFour() throws IOException {
+  void votersThatWereSetUpByHandLackOne() throws IOException {
     assertThat(
             named(
                 "rings: {default: {leader_election: {voters: ['127.0.0.1:1', '127.0.0.1:2', '127.0.0.1:3']}}}"))
-        .containsExactly("restart_grace", "quick_failover", "locks.strong");
+        .containsExactly("quick_failover");
   }
 
   @Test
   void eachRingInAStoreIsNamedWhereTheFileHasIt() throws IOException {
     assertThat(named(DECIDED + "rings: {eu.west: %s, other: {}}".formatted(ETCD)))
-        .containsExactly(
-            "locks.strong",
-            "memberlist.join_through_store",
-            "rings.\"eu.west\".health_from_mesh",
-            "rings.\"eu.west\".jobs_as_entries");
+        .containsExactly("memberlist.join_through_store", "rings.\"eu.west\".health_from_mesh");
     assertThat(named("admin_api: {leader_election: {ring: %s}}".formatted(ETCD)))
-        .contains("admin_api.leader_election.ring.jobs_as_entries");
+        .contains("admin_api.leader_election.ring.health_from_mesh");
   }
 
   @Test
@@ -62,8 +58,7 @@ class MissingOptionsTest {
     assertThat(
             named(
                 DECIDED
-                    + "locks: {strong: false}\nmemberlist: {join_through_store: false}\nrings: {a: %s}"
-                        .formatted(ETCD)))
+                    + "memberlist: {join_through_store: false}\nrings: {a: %s}".formatted(ETCD)))
         .isEmpty();
   }
 

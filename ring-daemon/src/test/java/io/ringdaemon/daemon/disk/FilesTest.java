@@ -56,7 +56,7 @@ class FilesTest {
       assertThat(Files.readString(file))
           .isEqualTo(
               "{\"tokens\":[1,3,4294967295],\"read_only\":true,\"read_only_updated_timestamp\":7,"
-                  + "\"protocol_level\":18}");
+                  + "\"protocol_level\":18,\"settings\":{\"key_hash\":\"mixed\"}}");
       assertThat(get(store.load())).hasValue(readOnly);
     }
   }

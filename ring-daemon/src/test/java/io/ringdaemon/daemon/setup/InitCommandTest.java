@@ -100,7 +100,7 @@ class InitCommandTest {
     assertThat(config().server().credentials()).isTrue();
     assertThat(config().server().httpListenAddress()).isEqualTo("127.0.0.1");
     assertThat(config().memberlist().joinMembers()).isEqualTo(hosts);
-    assertThat(ring().keyHash()).isEqualTo(HashFunction.MIXED);
+    assertThat(ring().keyHash().function()).isEqualTo(HashFunction.MIXED);
     assertThat(ring().numTokens()).isEqualTo(2048);
     assertThat(ring().leaderElection().voters()).isEqualTo(hosts.subList(0, 3));
     assertThat(state().values()).allMatch(file -> file.startsWith("------", 3));
