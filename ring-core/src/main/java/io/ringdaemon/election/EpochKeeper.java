@@ -19,7 +19,7 @@ final class EpochKeeper {
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** Nobody waits for a check, and a slow disk has other files to write before it. */
-  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(20);
+  static final Duration CHECK_TIMEOUT = Duration.ofSeconds(20);
 
   private final World world;
   private final EpochStore store;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Without voters, the leader confirms only what its disk has. */
 class ConfirmedChangesTest {
@@ -142,6 +143,44 @@ class ConfirmedChangesTest {
       host.disk.setBroken(false);
       assertThat(acquire(host, session).body()).contains("true");
       assertThat(host.ask("PATCH", POOL, "{'add': ['gate']}").status()).isEqualTo(200);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaderWhoseDiskFailsHandsOverOnceAndNoWorkStops(boolean hangs) {
+    try (WholeCluster cluster = new WholeCluster(1, Layout.TWO_HOSTS)) {
+      Workload work = Workload.start(cluster);
+      SimHost first = cluster.leader();
+      int leaderships = work.leaderships();
+      int others = work.ledger.starts() - work.turns();
+      first.disk.setBroken(!hangs);
+      first.hangDisk(hangs ? ofMinutes(5) : Duration.ZERO);
+      cluster.runFor(ofMinutes(4));
+
+      assertThat(cluster.leader()).isNotSameAs(first);
+      assertThat(work.leaderships()).isEqualTo(leaderships + 1);
+      assertThat(work.turns()).isEqualTo(4);
+      assertThat(work.ledger.starts() - work.turns())
+          .as("only the leader's command has moved")
+          .isEqualTo(others + 1);
+      assertThat(first.ask("PUT", "/v1/kv/setting", "new").status()).isEqualTo(200);
+
+      first.disk.setBroken(false);
+      cluster.until("the lowest token is back", () -> first.leadsIn() > 0);
+    }
+  }
+
+  @Test
+  void aLeaderStaysIfNoOtherDiskWorks() {
+    try (WholeCluster cluster = new WholeCluster(1, Layout.TWO_HOSTS)) {
+      Workload work = Workload.start(cluster);
+      int leaderships = work.leaderships();
+      cluster.hosts.forEach(host -> host.disk.setBroken(true));
+      cluster.runFor(ofMinutes(4));
+
+      assertThat(work.leaderships()).isEqualTo(leaderships);
+      assertThat(work.ledger.resting(Duration.ZERO)).containsExactly(CronModel.WORK);
     }
   }
 

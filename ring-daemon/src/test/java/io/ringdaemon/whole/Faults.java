@@ -158,13 +158,7 @@ final class Faults {
 
   /** The daemon is restarted afterwards, as its warning says. */
   private void fullDisk() {
-    victim.disk.setFull(true);
-    if (cluster.layout.voters() == 0 && cluster.leader() == victim) {
-      referee.editOrBeRefused(other);
-    } else {
-      referee.edit(other);
-    }
-    cluster.runFor(length);
+    during(() -> victim.disk.setFull(true));
     victim.stopForRestart();
   }
 

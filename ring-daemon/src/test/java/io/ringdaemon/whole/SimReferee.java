@@ -3,7 +3,6 @@ package io.ringdaemon.whole;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.web.TextResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -142,12 +141,6 @@ final class SimReferee {
     work.setList(host, edits);
     host.change("PUT", KEY, "value-" + edits);
     host.change("POST", JOB + (isPaused() ? "/pause" : "/resume"), "");
-  }
-
-  /** The leader's disk is full, and no other counts. A table's log may still have room. */
-  void editOrBeRefused(SimHost host) {
-    TextResponse answer = host.ask("PUT", "/v1/kv/spare", "value");
-    assertThat(answer.body()).containsAnyOf("true", "No space left on device");
   }
 
   private boolean isPaused() {

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -76,6 +77,8 @@ public final class DataDir implements AutoCloseable {
    * For each table in use: writes it anew if its files were altered. Confined to the disk's thread.
    */
   private final Map<Path, Runnable> repairs = new HashMap<>();
+
+  private final List<Runnable> syncListeners = new CopyOnWriteArrayList<>();
 
   /** Something that blocks on files. */
   interface Step {
@@ -159,6 +162,15 @@ public final class DataDir implements AutoCloseable {
   /** Any thread. */
   RandomGenerator chance() {
     return threads.chance();
+  }
+
+  /** Calls {@code listener} on the loop whenever a change isn't confirmed because of this disk. */
+  public void listenToFailedSyncs(Runnable listener) {
+    syncListeners.add(listener);
+  }
+
+  void onFailedSync() {
+    syncListeners.forEach(Runnable::run);
   }
 
   public KeptFiles kept() {

@@ -250,6 +250,16 @@ public final class ValueFile<V> {
    * hangs.
    */
   public CompletionStage<Void> sync() {
+    return attemptSync()
+        .whenComplete(
+            (done, failed) -> {
+              if (failed != null) {
+                dir.onFailedSync();
+              }
+            });
+  }
+
+  private CompletionStage<Void> attemptSync() {
     if (waitingTouches >= MAX_WAITING_TOUCHES) {
       return CompletableFuture.failedFuture(new IOException(failure));
     }
