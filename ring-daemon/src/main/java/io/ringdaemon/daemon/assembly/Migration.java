@@ -8,7 +8,7 @@ import io.ringdaemon.daemon.runtime.Machine;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.daemon.runtime.Stores;
-import io.ringdaemon.job.JobTable;
+import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.KvStore.Watch;
@@ -75,7 +75,7 @@ public final class Migration {
 
   /** Writes all that {@code from} holds of the ring into {@code to}. Returns how many instances. */
   public static int copy(Side from, Side to, String ring) {
-    JobTable jobs = from.jobs(ring);
+    var jobs = from.fold(ring, RingValue.JOBS, RingValue.JOB_ENTRIES);
     // First, because it fails if they don't fit, or if the target's jobs are entries.
     to.cas(ring, RingValue.JOBS, held -> held.merge(jobs).value());
     RingValue.ALL.stream()
@@ -108,7 +108,10 @@ public final class Migration {
                 RingValue.LOCKS.name(),
                 from.read(ring, RingValue.LOCKS),
                 to.read(ring, RingValue.LOCKS)),
-            compareTable(RingValue.JOBS.name(), from.jobs(ring), to.jobs(ring)))
+            compareTable(
+                RingValue.JOBS.name(),
+                from.fold(ring, RingValue.JOBS, RingValue.JOB_ENTRIES),
+                to.fold(ring, RingValue.JOBS, RingValue.JOB_ENTRIES)))
         .filter(table -> table.entries() > 0)
         .toList();
   }
@@ -259,12 +262,13 @@ public final class Migration {
       }
     }
 
-    /** As one value, even if they are entries. */
-    private JobTable jobs(String ring) {
+    /** Reads a table as one value, even if it has moved to {@code entries}. */
+    private <V extends EntryMap<?, V>> V fold(
+        String ring, RingValue<V> table, RingValue<V> entries) {
       RingStore place = Objects.requireNonNull(rings.get(ring), ring);
       read(ring, RingValue.INSTANCES); // this waits for a store that is starting
-      return await(place, RingValue.JOBS.key(place.key()).name(), place::foldedJobs)
-          .orElseGet(() -> read(ring, RingValue.JOBS));
+      return await(place, table.key(place.key()).name(), () -> place.folded(table, entries))
+          .orElseGet(() -> read(ring, table));
     }
 
     private <V extends Mergeable<V>> V read(String ring, RingValue<V> value) {

@@ -3,7 +3,7 @@ package io.ringdaemon.daemon.runtime;
 import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.gossip.store.GossipKvStore;
-import io.ringdaemon.job.JobTable;
+import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.Mergeable;
@@ -105,13 +105,13 @@ public record RingStore(
         lock, this::reportRestore, what -> remote.damageNote(key).add(what, local.now()));
   }
 
-  /** The ring's jobs as one value; empty unless they are entries in etcd or Consul. */
-  public CompletionStage<Optional<JobTable>> foldedJobs() {
+  /** A table as one value; empty unless it has moved to {@code entries} in etcd or Consul. */
+  public <V extends EntryMap<?, V>> CompletionStage<Optional<V>> folded(
+      RingValue<V> table, RingValue<V> entries) {
     StoreLock unheld = lock("reader"); // only writes need it
     return unheld == null
         ? CompletableFuture.completedFuture(Optional.empty())
-        : StoredEntries.read(
-            backend(unheld), RingValue.JOBS.key(key), RingValue.JOB_ENTRIES.key(key));
+        : StoredEntries.read(backend(unheld), table.key(key), entries.key(key));
   }
 
   /** Whether the ring's jobs have left their one value, as far as this node has read it. */

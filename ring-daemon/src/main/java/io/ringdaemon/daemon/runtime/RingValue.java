@@ -30,10 +30,7 @@ public record RingValue<V extends Mergeable<V>>(String name, Codec<V> codec) {
       new RingValue<>("locks", LockTableCodec.INSTANCE);
   public static final RingValue<JobTable> JOBS = new RingValue<>("jobs", JobCodec.INSTANCE);
 
-  /**
-   * The jobs as entries in etcd or Consul. They are folded into {@link #JOBS} before they are
-   * copied.
-   */
+  /** The jobs as entries in etcd or Consul. They are copied as one value, like {@link #JOBS}. */
   public static final RingValue<JobTable> JOB_ENTRIES =
       new RingValue<>(JobMember.ENTRIES, JobCodec.INSTANCE);
 
