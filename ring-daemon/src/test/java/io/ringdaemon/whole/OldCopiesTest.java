@@ -4,6 +4,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -98,7 +99,7 @@ class OldCopiesTest {
   }
 
   @Test
-  void keysThatGiveWayToANewDisksAreReported() {
+  void keysThatGiveWayToANewDisksAreReportedUntilTheirFileIsDeleted() throws IOException {
     cluster.hosts.forEach(SimHost::powerOff);
     cluster.runFor(LONG);
     two.disk.wipe();
@@ -108,5 +109,7 @@ class OldCopiesTest {
 
     assertThat(keys(one)).doesNotContain("kept");
     assertThat(one.problems().toString()).contains("default.locks.unused");
+    Files.delete(one.disk.files().getPath("/var/lib/ring-daemon/default.locks.unused"));
+    cluster.until("the warning ends", cluster::isHealthy);
   }
 }

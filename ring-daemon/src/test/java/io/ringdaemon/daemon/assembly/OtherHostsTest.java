@@ -93,7 +93,7 @@ class OtherHostsTest {
   }
 
   @Test
-  void keysThatAreTooOldAreAWarningIfNoOtherHostHasThem() throws Exception {
+  void keysOfAnyAgeAreUsedIfNoOtherHostHasThem() throws Exception {
     try (Cluster cluster = EmbeddedDaemon.cluster(1, folder, "--set=locks.enabled=true")) {
       DaemonProcess node = cluster.nodes.get(0);
       node.change("PUT", "/v1/kv/setting", "1");
@@ -101,10 +101,8 @@ class OtherHostsTest {
       Files.setLastModifiedTime(node.dataDir.resolve("default.locks"), FileTime.fromMillis(0));
       node.start();
 
-      assertThat(command(node, "status").out()).contains("default.locks.unused");
-      Files.delete(node.dataDir.resolve("default.locks.unused"));
-      cluster.until(
-          LIMIT, "the warning ends", () -> !command(node, "status").out().contains(".unused"));
+      cluster.until(LIMIT, "the key is back", () -> node.status("/v1/kv/setting") == 200);
+      assertThat(node.dataDir.resolve("default.locks.unused")).doesNotExist();
     }
   }
 
