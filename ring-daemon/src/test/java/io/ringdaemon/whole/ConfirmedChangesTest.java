@@ -171,6 +171,20 @@ class ConfirmedChangesTest {
     }
   }
 
+  /** Nothing asks the disk again here, so the sync that hangs must fail by itself. */
+  @Test
+  void aGrantThatWaitsForAHangingDiskMovesTheLead() {
+    try (WholeCluster cluster = new WholeCluster(1, Layout.TWO_HOSTS).start()) {
+      SimHost first = cluster.leader();
+      Workload work = new Workload(cluster);
+      first.hangDisk(ofMinutes(10));
+      WorkerModel.ofElection(work, first, WorkerModel.Times.DEFAULT);
+
+      cluster.until("it is elected", () -> !work.ledger.holdersOf(Workload.ELECTION).isEmpty());
+      assertThat(cluster.leader()).isNotSameAs(first);
+    }
+  }
+
   @Test
   void aLeaderStaysIfNoOtherDiskWorks() {
     try (WholeCluster cluster = new WholeCluster(1, Layout.TWO_HOSTS)) {

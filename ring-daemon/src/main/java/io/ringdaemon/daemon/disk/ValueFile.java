@@ -19,8 +19,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -70,6 +73,7 @@ public final class ValueFile<V> {
   private boolean stopped;
   private CompletionStage<Void> lastWrite = CompletableFuture.completedFuture(null);
   private @Nullable PeriodicTask touches;
+  private final Set<CompletableFuture<Void>> waitingSyncs = new LinkedHashSet<>();
   private int waitingTouches; // since a write has last ended
   private volatile Optional<Reserve> reserve = Optional.empty();
   private volatile int lastSize;
@@ -250,13 +254,15 @@ public final class ValueFile<V> {
    * hangs.
    */
   public CompletionStage<Void> sync() {
-    return attemptSync()
-        .whenComplete(
-            (done, failed) -> {
-              if (failed != null) {
-                dir.onFailedSync();
-              }
-            });
+    CompletableFuture<Void> sync = attemptSync().toCompletableFuture();
+    waitingSyncs.add(sync);
+    return sync.whenComplete(
+        (done, failed) -> {
+          waitingSyncs.remove(sync);
+          if (failed != null) {
+            dir.onFailedSync();
+          }
+        });
   }
 
   private CompletionStage<Void> attemptSync() {
@@ -380,6 +386,7 @@ public final class ValueFile<V> {
   private void touch() {
     if (!lastWrite.toCompletableFuture().isDone() && ++waitingTouches >= MAX_WAITING_TOUCHES) {
       failure = "the disk hasn't answered for 20 s";
+      List.copyOf(waitingSyncs).forEach(it -> it.completeExceptionally(new IOException(failure)));
       return;
     }
     long age = world.now().toEpochMilli() - header.written();
