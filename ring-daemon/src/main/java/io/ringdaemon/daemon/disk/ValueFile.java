@@ -19,11 +19,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -73,7 +72,7 @@ public final class ValueFile<V> {
   private boolean stopped;
   private CompletionStage<Void> lastWrite = CompletableFuture.completedFuture(null);
   private @Nullable PeriodicTask touches;
-  private final Set<CompletableFuture<Void>> waitingSyncs = new LinkedHashSet<>();
+  private final List<CompletableFuture<Void>> waitingSyncs = new ArrayList<>();
   private int waitingTouches; // since a write has last ended
   private volatile Optional<Reserve> reserve = Optional.empty();
   private volatile int lastSize;
@@ -258,7 +257,7 @@ public final class ValueFile<V> {
     waitingSyncs.add(sync);
     return sync.whenComplete(
         (done, failed) -> {
-          waitingSyncs.remove(sync);
+          waitingSyncs.removeIf(CompletableFuture::isDone);
           if (failed != null) {
             dir.onFailedSync();
           }
