@@ -41,6 +41,7 @@
     <jmustache.version>1.16</jmustache.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>3.3.1</jackson.version>
+    <snakeyaml.version>3.0.1</snakeyaml.version>
     <prometheus.version>1.8.0</prometheus.version>
     <commonmark.version>0.33.0</commonmark.version>
     <jte.version>3.2.3</jte.version>
@@ -287,6 +288,11 @@
         <groupId>tools.jackson.dataformat</groupId>
         <artifactId>jackson-dataformat-yaml</artifactId>
         <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
         <groupId>tools.jackson.dataformat</groupId>

@@ -191,7 +191,7 @@ func tokenIn(file string) (string, error) {
 		return "", setupError{fmt.Errorf("can't read the token: %w", err)}
 	}
 	if text = bytes.TrimSpace(text); !oneToken.Match(text) {
-		return "", setupError{fmt.Errorf("%s must contain one line with a token", file)}
+		return "", setupError{fmt.Errorf("%s must contain one line with a token, saved as UTF-8 without a byte order mark", file)}
 	}
 	return string(text), nil
 }

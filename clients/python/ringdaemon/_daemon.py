@@ -87,7 +87,7 @@ class _Daemon:
         with _naming(file), open(file, "rb") as source:
             text = source.read(10_000).strip()
         if not re.fullmatch(b"[!-~]+", text):
-            raise ValueError(f"{file} must contain one line with a token")
+            raise ValueError(f"{file} must contain one line with a token, saved as UTF-8 without a byte order mark")
         return text.decode()
 
     def tls(self) -> ssl.SSLContext:

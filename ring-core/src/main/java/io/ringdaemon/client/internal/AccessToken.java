@@ -116,10 +116,10 @@ public final class AccessToken {
   }
 
   private static String read(Path file) throws IOException {
-    String text = new String(SmallFiles.read(file), StandardCharsets.UTF_8);
+    String text = SmallFiles.text(SmallFiles.read(file));
     String token = text.replaceAll("^" + STRAY + "|" + STRAY + "$", "").strip();
     if (token.isEmpty() || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
-      throw new IOException(file + " must contain one line with a token.");
+      throw new IOException(file + " must contain one line with a token, saved as UTF-8.");
     }
     return "Bearer " + token;
   }

@@ -3,7 +3,6 @@ package io.ringdaemon.client.internal;
 import io.ringdaemon.internal.Pem;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -134,6 +133,6 @@ public final class Certificates {
   }
 
   private static Pem pem(Path file, byte[] bytes) {
-    return new Pem(file.toString(), new String(bytes, StandardCharsets.ISO_8859_1));
+    return new Pem(file.toString(), SmallFiles.text(bytes).replace("\uFEFF", ""));
   }
 }

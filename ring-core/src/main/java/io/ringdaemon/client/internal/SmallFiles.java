@@ -2,6 +2,7 @@ package io.ringdaemon.client.internal;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -12,6 +13,12 @@ final class SmallFiles {
   private static final int MAX_BYTES = 4 << 20;
 
   private SmallFiles() {}
+
+  /** Tokens and PEM are ASCII, so whoever parses the text refuses all other characters. */
+  static String text(byte[] bytes) {
+    boolean hasMarkOfUtf16 = bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) >= 0xFE;
+    return new String(bytes, hasMarkOfUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+  }
 
   static byte[] read(Path file) throws IOException {
     if (Files.isDirectory(file)) {

@@ -8,10 +8,10 @@ import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.gossip.text.UnicodeText;
 import io.ringdaemon.model.InstanceDesc;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,7 +73,7 @@ final class RingTemplate {
               .nullValue("")
               .strictSections(true)
               .emptyStringIsFalse(true)
-              .compile(new String(bytes, StandardCharsets.UTF_8).replace("\uFEFF", ""));
+              .compile(UnicodeText.of(bytes));
     } catch (IOException | MustacheException failure) {
       throw new CommandFailure(
           ExitCode.USAGE, "Can't use the template " + name + ": " + DataDir.text(failure) + ".");

@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.config;
 
 import io.ringdaemon.daemon.disk.AtomicFile;
+import io.ringdaemon.gossip.text.UnicodeText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ public final class ConfigEdit {
   /** Fails with a {@link ConfigException} if the file has no list at this path. */
   public static ConfigEdit setList(Path file, List<String> path, List<String> values)
       throws IOException {
-    ConfigEdit edit = new ConfigEdit(file.toRealPath(), Files.readString(file));
+    ConfigEdit edit = new ConfigEdit(file.toRealPath(), UnicodeText.of(Files.readAllBytes(file)));
     edit.write(withList(file.toString(), edit.before, path, values));
     return edit;
   }

@@ -1,7 +1,7 @@
 package io.ringdaemon.daemon.config;
 
+import io.ringdaemon.gossip.text.UnicodeText;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -33,13 +33,13 @@ final class ConfigFile {
       if (Files.size(file) > MAX) {
         throw new ConfigException(file + ": expected at most 1 MiB");
       }
-      return SEPARATOR.matcher(Files.readString(file)).replaceAll(" ");
+      return SEPARATOR.matcher(UnicodeText.of(Files.readAllBytes(file))).replaceAll(" ");
     } catch (NoSuchFileException absent) {
       throw new ConfigException(file + ": no such config file");
     } catch (AccessDeniedException denied) {
       throw new ConfigException(file + ": may not be read: permission denied");
-    } catch (CharacterCodingException notText) {
-      throw new ConfigException(file + ": expected UTF-8 text");
+    } catch (UnicodeText.NotTextException notText) {
+      throw new ConfigException(file + ": " + notText.getMessage());
     } catch (IOException unreadable) {
       throw new ConfigException(file + ": can't be read: " + unreadable.getMessage());
     }

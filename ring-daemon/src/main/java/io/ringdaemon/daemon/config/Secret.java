@@ -1,7 +1,6 @@
 package io.ringdaemon.daemon.config;
 
 import io.ringdaemon.gossip.mesh.security.SecretFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /** A value that is read, used, and never shown again. */
@@ -9,10 +8,9 @@ public record Secret(String text) {
   /** What stands in its place wherever a configuration is shown. */
   static final String HIDDEN = "<hidden>";
 
-  /** The text of {@code file}, without a byte order mark. Fails with a SecretFileException. */
+  /** The text of {@code file}. Fails with a SecretFileException. */
   public static String read(Path file) {
-    byte[] bytes = SecretFile.text(file).getBytes(StandardCharsets.ISO_8859_1);
-    return StrayCharacters.strip(new String(bytes, StandardCharsets.UTF_8));
+    return StrayCharacters.strip(SecretFile.text(file));
   }
 
   public boolean isEmpty() {

@@ -10,6 +10,7 @@ import io.ringdaemon.daemon.config.Secret;
 import io.ringdaemon.daemon.config.StoreSpec;
 import io.ringdaemon.daemon.setup.SetupFiles.Entry;
 import io.ringdaemon.daemon.setup.SetupFiles.Reader;
+import io.ringdaemon.gossip.text.UnicodeText;
 import io.ringdaemon.internal.StoreOption;
 import io.ringdaemon.time.GoDuration;
 import java.io.IOException;
@@ -170,7 +171,7 @@ record ClusterStore(
       return this;
     }
     List<String> lines =
-        new String(Files.readAllBytes(config), UTF_8).lines().map(String::strip).toList();
+        UnicodeText.of(Files.readAllBytes(config)).lines().map(String::strip).toList();
     Set<StoreOption> kept =
         options.stream()
             .filter(

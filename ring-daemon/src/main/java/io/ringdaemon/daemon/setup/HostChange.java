@@ -10,6 +10,7 @@ import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.daemon.local.PortOwner;
 import io.ringdaemon.daemon.setup.SetupFiles.Entry;
+import io.ringdaemon.gossip.text.UnicodeText;
 import io.ringdaemon.text.Printable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -161,7 +162,7 @@ final class HostChange {
   /** The present configuration, with all its edits. */
   private Entry withSeedsOf(NodeSetup wanted) throws IOException {
     Path file = node.dir().resolve(NodeSetup.CONFIG);
-    Matcher seeds = SEEDS.matcher(Files.readString(file));
+    Matcher seeds = SEEDS.matcher(UnicodeText.of(Files.readAllBytes(file)));
     if (!seeds.find()) {
       throw new CommandFailure(
           ExitCode.NO,

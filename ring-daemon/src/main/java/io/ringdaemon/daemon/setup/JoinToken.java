@@ -1,6 +1,5 @@
 package io.ringdaemon.daemon.setup;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ringdaemon.daemon.config.SharedOptions;
@@ -8,7 +7,9 @@ import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Prompt;
 import io.ringdaemon.gossip.mesh.security.KeyRing;
+import io.ringdaemon.gossip.text.UnicodeText;
 import io.ringdaemon.token.HashFunction;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -189,14 +190,20 @@ public record JoinToken(
       err.println("Reading the token from standard input.");
       err.flush();
     }
-    var input = new Scanner(System.in, ISO_8859_1);
+    var input = new Scanner(new UnicodeText(System.in));
     return parse(nextLine(input), () -> nextLine(input));
   }
 
   /** Skips other lines, so that all that the first host has printed can be passed on. */
   private static String nextLine(Scanner input) {
     String line = "(?m)^\\h*" + PREFIX + "\\S*\\h*$";
-    return Objects.requireNonNullElse(input.findWithinHorizon(line, MAX_INPUT), "");
+    String found = input.findWithinHorizon(line, MAX_INPUT);
+    IOException unread = input.ioException();
+    if (found == null && unread != null) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "Can't read the token: " + unread.getMessage() + ".");
+    }
+    return Objects.requireNonNullElse(found, "");
   }
 
   /** One line, or several if it has certificates. With a store it has no seeds. */

@@ -3,6 +3,7 @@ package io.ringdaemon.feature.targets;
 import io.ringdaemon.daemon.config.Redaction;
 import io.ringdaemon.daemon.config.TargetsConfig;
 import io.ringdaemon.daemon.process.HttpCall;
+import io.ringdaemon.gossip.text.UnicodeText;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.http.HeapBudget;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 /**
  * One file or URL. If it can't be read, it keeps its last good targets.
@@ -136,7 +136,9 @@ final class Source {
       result = after;
     } catch (IOException | RuntimeException failure) {
       String problem = describe(name, failure);
-      boolean reached = failure instanceof IllegalArgumentException;
+      boolean reached =
+          failure instanceof IllegalArgumentException
+              || failure instanceof UnicodeText.NotTextException;
       result = new Result(before.legacy.with(problem), before.utf8.with(problem), reached);
     } finally {
       settle(result.bytes());
@@ -172,8 +174,8 @@ final class Source {
         TargetFormat.readJson(in, groups);
         return true;
       }
-      try (Reader again = new YamlUnicodeReader(open())) {
-        return YamlGroups.read(new YamlUnicodeReader(in), again, groups);
+      try (Reader again = new UnicodeText(open())) {
+        return YamlGroups.read(new UnicodeText(in), again, groups);
       }
     }
   }

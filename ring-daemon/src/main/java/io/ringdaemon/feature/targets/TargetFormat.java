@@ -1,10 +1,9 @@
 package io.ringdaemon.feature.targets;
 
+import io.ringdaemon.gossip.text.UnicodeText;
 import io.ringdaemon.web.http.StreamedBody;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -16,6 +15,7 @@ import java.util.Map;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.json.JsonMapper;
@@ -41,7 +41,7 @@ final class TargetFormat {
   private TargetFormat() {}
 
   static void readJson(InputStream in, Groups groups) throws IOException {
-    try (JsonParser parser = parser(new BufferedInputStream(in))) {
+    try (JsonParser parser = JSON.createParser(new UnicodeText(in))) {
       if (parser.nextToken() != JsonToken.VALUE_NULL) {
         Groups.expect(parser.hasToken(JsonToken.START_ARRAY), line(parser), "a list of groups");
         while (parser.nextToken() != JsonToken.END_ARRAY) {
@@ -52,20 +52,9 @@ final class TargetFormat {
       Groups.expect(parser.nextToken() == null, line(parser), "the end");
     } catch (StreamReadException wrong) {
       throw Groups.refusal(wrong.getLocation().getLineNr(), wrong.getOriginalMessage());
+    } catch (JacksonIOException unread) {
+      throw unread.getCause();
     }
-  }
-
-  /**
-   * Prometheus replaces bytes that aren't UTF-8, as a reader does. Jackson would refuse them, but
-   * it knows byte order marks and UTF-16.
-   */
-  private static JsonParser parser(BufferedInputStream in) throws IOException {
-    in.mark(2);
-    byte[] start = in.readNBytes(2);
-    in.reset();
-    return start.length == 2 && start[0] > 0 && start[1] > 0
-        ? JSON.createParser(new InputStreamReader(in, StandardCharsets.UTF_8))
-        : JSON.createParser(in);
   }
 
   /** Numbers stay as they are written. The fields of a group may have capitals. */

@@ -1,8 +1,8 @@
 package io.ringdaemon.feature.targets;
 
 import io.ringdaemon.daemon.config.YamlText;
+import io.ringdaemon.gossip.text.UnicodeText;
 import java.io.Reader;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -54,9 +54,8 @@ final class YamlGroups {
           wrong.getProblemMark().map(Mark::getLine).orElse(0) + 1, wrong.getProblem());
     } catch (YamlEngineException wrong) {
       throw new IllegalArgumentException(
-          wrong.getCause() instanceof CharacterCodingException
-              ? "expected UTF-8 text"
-              : wrong.getMessage(),
+          (wrong.getCause() instanceof UnicodeText.NotTextException notText ? notText : wrong)
+              .getMessage(),
           wrong);
     }
     return yaml.restIsEmpty();

@@ -91,7 +91,6 @@ class FileSdTest {
     read("json", "[{'targets': ['a'], 'labels': {'a': 'b'}, 'labels': {'c': 'd', 'c': 'e'}}]");
     read("json", "[{'targets': ['a'], 'targets': ['c', null], 'labels': null}, {}]");
     read("json", "[{'targets': ['a'], 'labels': {'a': '\\ud83d\\ude80 \\ud83d \\u0000 \\/'}}]");
-    readable.add(write("json", "[{'targets': ['a'], 'labels': {'city': 'Köln'}}]", ISO_8859_1));
 
     for (String name : List.of("team-name", "a.b", "1st", "größe", "a b", "a:b", "")) {
       write("yml", "- targets: [good]\n" + labels + "{'" + name + "': x}", UTF_8);

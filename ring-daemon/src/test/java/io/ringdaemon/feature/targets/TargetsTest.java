@@ -13,6 +13,7 @@ import io.ringdaemon.web.Views;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,6 +126,19 @@ public class TargetsTest {
     assertThat(site.get("/api/v1/health").body()).contains("a.json: line 1");
     Files.delete(folder.resolve("a.json"));
     assertThat(after(1, ALONE).body()).isEqualTo("[]\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a.json, ISO-8859-2", "a.yml, ISO-8859-2", "a.json, UTF-16LE", "a.yml, UTF-16BE"})
+  void noEncodingIsGuessed(String file, Charset withoutMark) throws IOException {
+    start("address");
+    String text = "[{\"targets\": [\"x\"], \"labels\": {\"city\": \"Łódź\"}}]";
+    Files.writeString(folder.resolve(file), text, StandardCharsets.UTF_16);
+    assertThat(after(61, ALONE).body()).contains("Łódź");
+
+    Files.writeString(folder.resolve(file), text, withoutMark);
+    assertThat(after(1, ALONE).body()).contains("Łódź");
+    assertThat(list.problems()).singleElement().asString().contains(file, "save it as UTF-8");
   }
 
   @ParameterizedTest

@@ -3,9 +3,11 @@ package io.ringdaemon.feature.pools.commands;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.gossip.text.UnicodeText;
 import io.ringdaemon.text.Printable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -66,7 +68,7 @@ record ItemFile(Optional<Format> format, Optional<String> column, Supplier<Set<S
 
   ItemRows parse(String name, byte[] bytes) {
     ItemRows rows = new ItemRows(name);
-    String text = ItemText.decode(bytes, rows);
+    String text = text(bytes, rows);
     String names = column.orElse("name");
     switch (format.orElseGet(() -> formatOf(name, text, rows))) {
       case LINES -> {
@@ -89,6 +91,18 @@ record ItemFile(Optional<Format> format, Optional<String> column, Supplier<Set<S
       }
     }
     return rows;
+  }
+
+  private static String text(byte[] bytes, ItemRows rows) {
+    try {
+      // Files that were joined have a byte order mark in the middle, too.
+      return UnicodeText.of(bytes).replace("\uFEFF", "");
+    } catch (IOException notText) {
+      String good = new String(bytes, StandardCharsets.UTF_8).split("[\\x00\\uFFFD]", 2)[0];
+      throw rows.refusal(
+          (int) (good + ".").lines().count(),
+          "This isn't text in UTF-8. Save it as UTF-8, and a spreadsheet as \"CSV UTF-8\". Or convert it with \"iconv -f ITS_ENCODING -t UTF-8\".");
+    }
   }
 
   private Format formatOf(String name, String text, ItemRows rows) {
@@ -147,9 +161,9 @@ record ItemFile(Optional<Format> format, Optional<String> column, Supplier<Set<S
     if (given.equals("-")) {
       try {
         byte[] bytes = System.in.readNBytes(MAX_BYTES);
-        data = ItemText.decode(bytes, new ItemRows("standard input")).replaceFirst("\\R\\z", "");
+        data = UnicodeText.of(bytes).replaceFirst("\\R\\z", "");
       } catch (IOException e) {
-        throw usage("Can't read the data: " + DataDir.text(e) + ".");
+        throw usage("Can't read the data: " + e.getMessage() + ".");
       }
     }
     if (data.isEmpty()) {

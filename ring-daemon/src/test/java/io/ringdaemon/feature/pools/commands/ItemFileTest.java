@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringdaemon.feature.pools.commands.ItemFile.Format;
 import io.ringdaemon.pool.Pool;
 import java.nio.charset.Charset;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +47,10 @@ class ItemFileTest {
     String text = "\uFEFF# cameras\r\ndoor \r\n\r\n\tback yard # the old one\rgate#2\ndoor\ntür";
     for (byte[] saved :
         List.of(
-            text.getBytes(UTF_8), text.getBytes(UTF_16), text.substring(1).getBytes(UTF_16LE))) {
+            text.getBytes(UTF_8),
+            text.getBytes(UTF_16),
+            text.getBytes(Charset.forName("UTF-32LE")),
+            text.getBytes(UTF_16LE))) {
       assertThat(ANY.parse("list", saved).items().keySet())
           .containsExactly("door", "back yard", "gate#2", "tür");
       assertThat(ANY.parse("list", saved).notes()).isEmpty();
@@ -119,12 +123,15 @@ class ItemFileTest {
   }
 
   @Test
-  void windows1252IsReadWithANoteAndOtherBytesAreRefused() {
-    ItemRows rows = ANY.parse("list", "Hof\r\nGröße €".getBytes(Charset.forName("windows-1252")));
-    assertThat(rows.items().keySet()).containsExactly("Hof", "Größe €");
-    assertThat(rows.notes()).singleElement().asString().contains("Line 2", "Windows-1252");
+  void noEncodingIsGuessed() {
+    assertThatThrownBy(() -> ANY.parse("list", "door\nyard".getBytes(UTF_16LE)))
+        .hasMessageContainingAll("line 1", "CSV UTF-8");
     for (byte[] other :
         List.of(
+            "Hof\r\nGröße €".getBytes(Charset.forName("windows-1252")),
+            "name\nŁódź".getBytes(Charset.forName("windows-1250")),
+            "a\n東京".getBytes(Charset.forName("Shift_JIS")),
+            Arrays.copyOf("a\ntü".getBytes(UTF_8), 4), // cut off within a character
             "a\nдверь".getBytes(Charset.forName("windows-1251")),
             "tÃ¼r\ntür".getBytes(ISO_8859_1), // UTF-8, and then Windows-1252
             "a\nPK\0\0".getBytes(UTF_8))) {

@@ -1,8 +1,8 @@
 package io.ringdaemon.gossip.mesh.security;
 
+import io.ringdaemon.gossip.text.UnicodeText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -13,11 +13,9 @@ import java.nio.file.attribute.PosixFilePermission;
 public final class SecretFile {
   private static final int MAX_BYTES = 1 << 20;
 
-  private static final String BYTE_ORDER_MARK = "\u00EF\u00BB\u00BF"; // that of UTF-8
-
   private SecretFile() {}
 
-  /** The text of a file of at most 1 MiB, decoded as ISO 8859-1, without a byte order mark. */
+  /** The text of a file of at most 1 MiB. */
   public static String text(Path file) {
     try {
       if (Files.isDirectory(file)) {
@@ -30,8 +28,9 @@ public final class SecretFile {
       if (bytes.length > MAX_BYTES) {
         throw new SecretFileException(file, "expected at most 1 MiB");
       }
-      String text = new String(bytes, StandardCharsets.ISO_8859_1); // what matters in it is ASCII
-      return text.startsWith(BYTE_ORDER_MARK) ? text.substring(BYTE_ORDER_MARK.length()) : text;
+      return UnicodeText.of(bytes);
+    } catch (UnicodeText.NotTextException notText) {
+      throw new SecretFileException(file, String.valueOf(notText.getMessage()));
     } catch (NoSuchFileException absent) {
       throw new SecretFileException(file, "no such file");
     } catch (AccessDeniedException denied) {
