@@ -78,12 +78,28 @@ class ListsIT {
       assertThat(onTerminal("y", POOL + "--count=2"))
           .startsWith("0 ")
           .contains("has 2 items: 2 added, 4 removed", "leaves 2 items without any");
-      assertThat(run("echo gate | " + POOL + "--items=-")).startsWith("0 ").contains("2 removed");
+      assertThat(run("seq 0 99 | " + POOL + "--items=-")).startsWith("0 ").contains("98 added");
+      for (String accident : List.of("seq 0 2", "seq 0 48", "seq 100 199")) {
+        assertThat(run(accident + " | " + POOL + "--items=-"))
+            .startsWith("1 ")
+            .contains("of its 100 items", "--yes");
+      }
+      assertThat(run("seq 0 2 | " + POOL + "--items=- --dry-run"))
+          .startsWith("0 ")
+          .contains("97 removed", "needs --yes");
+      assertThat(run("echo '<html>' | " + POOL + "--items=- --yes"))
+          .startsWith("2 ")
+          .contains("HTML");
+      assertThat(run("true | " + POOL + "--items=- --yes")).startsWith("1 ").contains("--force");
+      assertThat(run("seq 0 49 | " + POOL + "--items=-")).startsWith("0 ").contains("50 removed");
+      assertThat(run("echo gate | " + POOL + "--items=- --yes"))
+          .startsWith("0 ")
+          .contains("50 removed");
 
       String odd = "printf 'door|%1$d\\nyard|%1$d' | ring-daemon pool %2$s --items=-";
       assertThat(run(odd.formatted(554, "cameras"))).startsWith("2 ").contains("--format=lines");
       assertThat(run(odd.formatted(554, "ports"))).startsWith("0 ").contains("2 added");
-      assertThat(run(odd.formatted(555, "ports"))).startsWith("0 ").contains("2 added, 2 removed");
+      assertThat(run(odd.formatted(555, "ports --yes"))).startsWith("0 ").contains("2 added, 2 removed");
 
       assertThat(pool("--delete --dry-run"))
           .startsWith("0 ")

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.pools.commands;
 
+import java.util.function.Supplier;
 import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
@@ -129,7 +130,7 @@ public final class PoolCommand extends ClientCommand {
 
   @Option(
       names = {"-y", "--yes"},
-      description = "Don't ask on a terminal before the pool or most items are removed.")
+      description = "Remove the pool or most items without asking. Without a terminal, --items needs this to remove more than half.")
   private boolean yes;
 
   @Option(names = "--delete", description = "Stop all work, and remove the pool. Its workers exit.")
@@ -144,7 +145,7 @@ public final class PoolCommand extends ClientCommand {
   @Option(names = "--force", description = "Allow an empty list, or --evict. Includes --yes.")
   private boolean force;
 
-  private @Nullable Set<String> listed;
+  private @Nullable Map<String, String> listed;
 
   /** The whole list, if this command has read its columns. */
   private Map<String, String> weighed = Map.of();
@@ -305,10 +306,10 @@ public final class PoolCommand extends ClientCommand {
   }
 
   /** Reads the pool's items once. A pool that can't be read must not count as empty. */
-  private Set<String> listed(DaemonClient daemon, String path) {
+  private Map<String, String> listed(DaemonClient daemon, String path) {
     if (listed == null) {
       Answer pool = daemon.get(path);
-      listed = pool.isProblem("unknown-pool") ? Set.of() : ListChange.listOf(body(pool)).keySet();
+      listed = pool.isProblem("unknown-pool") ? Map.of() : ListChange.listOf(body(pool));
     }
     return listed;
   }
@@ -328,7 +329,7 @@ public final class PoolCommand extends ClientCommand {
   private ListChange change(DaemonClient daemon, String path) {
     if (items.isPresent()) {
       ItemRows rows =
-          new ItemFile(givenFormat(), column, () -> listed(daemon, path)).read(items.get());
+          new ItemFile(givenFormat(), column, () -> listed(daemon, path).keySet()).read(items.get());
       rows.notes().forEach(err()::println);
       boolean hasData = rows.items().values().stream().anyMatch(it -> !it.isEmpty());
       weighed =
@@ -375,6 +376,9 @@ public final class PoolCommand extends ClientCommand {
     ObjectNode preview = change.preview(list).put("pool", name.orElseThrow()).put("dryRun", true);
     preview.set("settings", settings.appliedTo(pool));
     report(change, "would have", preview.put("etag", pool.path("etag").stringValue(null)));
+    if (items.isPresent() && !yes && !force && removesMost(preview, list)) {
+      err().println("That removes more than half of the items, so a script needs --yes.");
+    }
     endDryRun();
   }
 
@@ -384,25 +388,37 @@ public final class PoolCommand extends ClientCommand {
     err().flush();
   }
 
-  /** On a terminal, asks before most items are removed. */
+  /**
+   * Asks before most items are removed. Where nobody can be asked, {@code --items} is refused,
+   * because a list that was cut short looks like any other.
+   */
   private void confirm(ListChange change, DaemonClient daemon, String path) {
     boolean mayRemove = change.verb() == Verb.SET || change.verb() == Verb.REMOVE;
     if (yes || force || !mayRemove) {
       return;
     }
-    Optional<Prompt> prompt = Prompt.whileWatched(items.equals(Optional.of("-")));
-    if (prompt.isEmpty()) {
+    Supplier<Optional<Prompt>> terminal = () -> Prompt.whileWatched(items.equals(Optional.of("-")));
+    if (items.isEmpty() && terminal.get().isEmpty()) {
       return;
     }
-    Map<String, String> list = ListChange.listOf(daemon.get(path).body());
+    Map<String, String> list = listed(daemon, path);
     JsonNode preview = change.preview(list);
-    int removed = preview.path("removed").asInt();
-    if (2 * removed > list.size() && change.refusal(list, force).isEmpty()) {
-      String question =
-          change.text(name.orElseThrow(), "would have", preview)
-              + "Remove %d of its %d items?".formatted(removed, list.size());
-      requireYes(prompt.get(), question);
+    if (removesMost(preview, list) && change.refusal(list, force).isEmpty()) {
+      String effect = change.text(name.orElseThrow(), "would have", preview);
+      String share = "%s of its %d items".formatted(preview.path("removed"), list.size());
+      Optional<Prompt> prompt = terminal.get();
+      if (prompt.isEmpty()) {
+        throw new CommandFailure(
+            ExitCode.NO,
+            "%sNothing has changed, because that would remove %s. Check that the list is complete. If it is, add --yes."
+                .formatted(effect, share));
+      }
+      requireYes(prompt.get(), effect + "Remove " + share + "?");
     }
+  }
+
+  private static boolean removesMost(JsonNode preview, Map<String, String> list) {
+    return 2 * preview.path("removed").asInt() > list.size();
   }
 
   private void apply(ListChange change, DaemonClient daemon, String path) {
