@@ -128,6 +128,8 @@ class History:
         else:
             query = f"cas={index}" if "cas" in verb else f"{verb}={request['session']}" if verb in ("acquire", "release") else ""
             answer = timed(request, host, "PUT" if value else "DELETE", f"/v1/kv/{group}/{key}?{query}", value)
+        if answer.status == 409 and b"no room" in answer.body:
+            return False  # a full table says nothing about the condition. It is left out, so any effect of it fails the check
         return self._record(request, "refused" if answer.status == 409 or answer.body is False else outcome_of(answer))
 
     def _edit_pool(self, host: RefereeHost, request: Request) -> bool:
