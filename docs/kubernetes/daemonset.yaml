@@ -1,5 +1,5 @@
 # One ring-daemon on each node, for the applications on that node. ../kubernetes-manifests.md says how to use this file.
-# It has no volumes and no voters, so an update can lose all pools, elections and jobs. For those, install the chart.
+# It has no volumes, so it refuses new pools and jobs. For those, install the chart.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -7,6 +7,7 @@ metadata:
   labels: {app.kubernetes.io/name: ring-daemon-node}
 data:
   ring-daemon.yaml: |
+    data_dir_is_temporary: true
     restart_grace: 60s # for the next pod to start
     server:
       http_listen_address: 0.0.0.0

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param nodeName empty only in {@link Defaults}: {@link ConfigSources} puts the host name in
  * @param restartGrace how long this node's instances keep their keys after it has announced a
  *     restart
+ * @param dataDirIsTemporary whether to refuse new pools and jobs, because an update would lose them
  * @param quickFailover whether to report the work of a crashed process as ended, given proof
  * @param tableLog is ignored. It is still accepted, because {@code init} has written it
  * @param onProblem hooks that are told of problems that last
@@ -37,6 +38,7 @@ import java.util.stream.Stream;
 public record DaemonConfig(
     String nodeName,
     String dataDir,
+    boolean dataDirIsTemporary,
     Duration restartGrace,
     boolean quickFailover,
     boolean tableLog,
@@ -56,6 +58,10 @@ public record DaemonConfig(
     Map<String, DiscoveryConfig.Assumed> discoveredRings,
     List<String> autoForgetDiscovered,
     boolean autoForgetDryRun) {
+
+  /** The answer to whoever would create a pool or job while {@code dataDirIsTemporary}. */
+  public static final String KEEPS_NOTHING =
+      "This daemon accepts no new pools or jobs, because an update would lose them (data_dir_is_temporary). On Kubernetes, install the Helm chart, which keeps them: see docs/kubernetes/README.md.";
 
   private static final Pattern NAME =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9._-]{0,252}[A-Za-z0-9])?");
@@ -222,6 +228,7 @@ public record DaemonConfig(
     return new DaemonConfig(
         name,
         dataDir,
+        dataDirIsTemporary,
         restartGrace,
         quickFailover,
         tableLog,

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.jobs;
 
+import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.disk.FileFacts;
 import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.daemon.runtime.LoneGossip;
@@ -49,7 +50,8 @@ record JobRings(
     List<JobRing> rings,
     List<RingRuntime> idle,
     List<LeftJobs> left,
-    Optional<LoneGossip> lone) {
+    Optional<LoneGossip> lone,
+    boolean refusesNewJobs) {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final Duration POLL = Duration.ofMillis(250);
 
@@ -89,7 +91,12 @@ record JobRings(
     }
     JobRings started =
         new JobRings(
-            node.world(), rings, idle, left, Optional.of(new LoneGossip(node, all.values())));
+            node.world(),
+            rings,
+            idle,
+            left,
+            Optional.of(new LoneGossip(node, all.values())),
+            node.config().dataDirIsTemporary());
     node.world().loop().execute(() -> idle.forEach(ring -> started.startOnceUsed(node, ring)));
     node.world().loop().execute(() -> started.deleteOnceStored(node));
     return started;
@@ -266,7 +273,7 @@ record JobRings(
     JobRing ring = ringOf(request.getName(), JobRings::known);
     Job job = known(ring).job(request.getName());
     boolean begins = request.getVerb() == JobRequest.Verb.BEGIN;
-    return (rings.size() + idle.size() > 1 && job.getRemoved())
+    return ((rings.size() + idle.size() > 1 || refusesNewJobs) && job.getRemoved())
         || (begins && (!ring.equals(rings.get(0)) || leftBehind(job).isPresent()));
   }
 
@@ -359,9 +366,16 @@ record JobRings(
       answer.completeExceptionally(HttpProblem.notFound(alone.get()));
     } else if (alone.isPresent()) {
       retry(request, wait, answer, POLL, alone.get());
+    } else if (refusesNewJobs && creates(request, tables.apply(ring))) {
+      answer.completeExceptionally(new HttpProblem(422, DaemonConfig.KEEPS_NOTHING));
     } else {
       ring.member().orElseThrow().submit(request, wait, answer);
     }
+  }
+
+  private static boolean creates(JobRequest request, JobTable table) {
+    return (request.getVerb() == JobRequest.Verb.BEGIN || request.getVerb() == JobRequest.Verb.FAIL)
+        && table.job(request.getName()).getRemoved();
   }
 
   /** Why the jobs of any ring may be out of date here. Any thread. */

@@ -1,6 +1,7 @@
 package io.ringdaemon.feature.pools;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.feature.workers.ChangeReport;
 import io.ringdaemon.feature.workers.PlacementView;
 import io.ringdaemon.feature.workers.PoolRing;
@@ -110,6 +111,7 @@ final class PoolApi {
   private final LongSupplier editIds;
   private final String self;
   private final boolean workersMayCreate;
+  private final boolean refusesNewPools;
 
   /** {@code ring} throws a problem if this node has no pools. */
   PoolApi(
@@ -117,12 +119,14 @@ final class PoolApi {
       WorkerApi requests,
       String self,
       boolean workersMayCreate,
+      boolean refusesNewPools,
       LongSupplier editIds) {
     this.editIds = editIds;
     this.ring = ring;
     this.requests = requests;
     this.self = self;
     this.workersMayCreate = workersMayCreate;
+    this.refusesNewPools = refusesNewPools;
   }
 
   Response list(List<PoolView> pools, Optional<String> outdated, Request request) {
@@ -250,7 +254,26 @@ final class PoolApi {
 
   CompletionStage<Response> put(Request request) {
     requireMemory(request);
-    return edit(request, ListBody.list(request.body()));
+    ListBody body = ListBody.list(request.body());
+    return refusesNewPools
+        ? findBeforeCreation(request, body)
+            .thenApply(this::done)
+            .thenCompose(found -> edit(request, body))
+        : edit(request, body);
+  }
+
+  /** Asks the leader whether the pool exists. Fails if it doesn't, and this daemon creates none. */
+  private CompletionStage<PoolResult> findBeforeCreation(Request request, ListBody body) {
+    PoolEdit.Builder nothing = PoolEdit.newBuilder().setVerb(PoolEdit.Verb.ADD).setForce(true);
+    return requests
+        .decide(conditional(request, body.ifMatch()).setEdit(nothing))
+        .thenApply(
+            found -> {
+              if (refusesNewPools && found.getDecision() == PoolResult.Decision.NO_POOL) {
+                throw new HttpProblem(422, DaemonConfig.KEEPS_NOTHING);
+              }
+              return found;
+            });
   }
 
   CompletionStage<Response> patch(Request request) {
@@ -277,10 +300,7 @@ final class PoolApi {
     requireMemory(request);
     ListBody body = ListBody.creation(request.body());
     PoolEdit edit = body.edit().toBuilder().setVerb(PoolEdit.Verb.CREATE).build();
-    // An edit that adds nothing asks the leader whether the pool exists.
-    PoolEdit.Builder nothing = PoolEdit.newBuilder().setVerb(PoolEdit.Verb.ADD).setForce(true);
-    return requests
-        .decide(conditional(request, body.ifMatch()).setEdit(nothing))
+    return findBeforeCreation(request, body)
         .thenCompose(
             found -> {
               if (found.getDecision() != PoolResult.Decision.NO_POOL) {

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.snapshots;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.command.Result;
+import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.daemon.runtime.LostTables;
 import io.ringdaemon.daemon.runtime.SnapshotSource;
@@ -63,6 +64,7 @@ public final class Snapshots implements Feature {
   private final List<SnapshotSource> sources;
   private final Optional<Place> epochs;
   private final Optional<LostTables> lost;
+  private final boolean refusesRestores;
 
   /** Comes after the {@code features} that have data. */
   public Snapshots(
@@ -70,10 +72,12 @@ public final class Snapshots implements Feature {
       Threads threads,
       Executor answers,
       List<RingMember> rings,
-      List<Feature> features) {
+      List<Feature> features,
+      boolean refusesRestores) {
     this.world = world;
     this.threads = threads;
     this.answers = answers;
+    this.refusesRestores = refusesRestores;
     this.lost =
         features.stream()
             .filter(LostTables.class::isInstance)
@@ -133,6 +137,9 @@ public final class Snapshots implements Feature {
   private CompletionStage<Response> step(Request request) {
     JsonBody body = JsonBody.read(request.body().text(), FIELDS);
     SnapshotRequest step = parse(body).setActor(request.actor()).build();
+    if (refusesRestores && step.getAction() != SnapshotRequest.Action.READ) {
+      throw new HttpProblem(422, DaemonConfig.KEEPS_NOTHING);
+    }
     Place place =
         places()
             .filter(

@@ -8,6 +8,10 @@ node_name: ""
 # Directory for tokens, epochs, peers, jobs, pools and locks. Each daemon on a host needs its own.
 data_dir: data
 
+# Set this if an update replaces data_dir, as in a pod without a volume. The daemon then refuses new pools and jobs, and the
+# restore of a snapshot.
+data_dir_is_temporary: false
+
 # How long this node's instances keep their keys while its daemon restarts, 0s to 10m. 0s: a restart is a stop and a start, and
 # moves the keys twice. SIGUSR1 and "systemctl restart" announce a restart. Can be reloaded.
 restart_grace: 30s

@@ -1,6 +1,5 @@
 package io.ringdaemon.feature.pools.commands;
 
-import java.util.function.Supplier;
 import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
@@ -19,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -130,7 +129,8 @@ public final class PoolCommand extends ClientCommand {
 
   @Option(
       names = {"-y", "--yes"},
-      description = "Remove the pool or most items without asking. Without a terminal, --items needs this to remove more than half.")
+      description =
+          "Remove the pool or most items without asking. Without a terminal, --items needs this to remove more than half.")
   private boolean yes;
 
   @Option(names = "--delete", description = "Stop all work, and remove the pool. Its workers exit.")
@@ -329,7 +329,8 @@ public final class PoolCommand extends ClientCommand {
   private ListChange change(DaemonClient daemon, String path) {
     if (items.isPresent()) {
       ItemRows rows =
-          new ItemFile(givenFormat(), column, () -> listed(daemon, path).keySet()).read(items.get());
+          new ItemFile(givenFormat(), column, () -> listed(daemon, path).keySet())
+              .read(items.get());
       rows.notes().forEach(err()::println);
       boolean hasData = rows.items().values().stream().anyMatch(it -> !it.isEmpty());
       weighed =
