@@ -51,7 +51,7 @@ final class DaemonMetrics {
     return false;
   }
 
-  private static boolean isText(String ascii, byte[] bytes, int from, int to) {
+  static boolean isText(String ascii, byte[] bytes, int from, int to) {
     boolean same = ascii.length() == to - from;
     for (int i = from; same && i < to; i++) {
       same = bytes[i] == ascii.charAt(i - from);

@@ -16,8 +16,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 
 /**
- * Finds metrics that have a label with the name of the cluster's or the replica's label. It wins
- * over the sender's external label, so such a series seems to come from another replica.
+ * Finds metrics that have a label with the name of the cluster's or the replica's label, and that
+ * {@link Senders} has left as they are. It wins over the sender's external label, so such a series
+ * seems to come from another replica.
  *
  * <p>A request may rightly have series of several pairs, for example from a relay. But all samples
  * of one scrape have the same job, instance and timestamp, and Prometheus adds {@code up} and a few

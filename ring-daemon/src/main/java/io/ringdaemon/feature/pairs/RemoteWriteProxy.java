@@ -33,12 +33,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +55,9 @@ import org.jspecify.annotations.Nullable;
 final class RemoteWriteProxy implements HttpHandler {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon.ha");
   private static final int KIB = 1 << 10;
+
+  /** What receivers say if a series has two writers. */
+  private static final Pattern CONFLICT = Pattern.compile("out.of.order|duplicate");
 
   /** Elects replicas, on any thread. */
   interface Elections {
@@ -74,6 +79,7 @@ final class RemoteWriteProxy implements HttpHandler {
 
   private final Receivers receivers;
   private final DeliveryHealth health = new DeliveryHealth();
+  private final Senders senders;
   private final LabelCollisions collisions;
   private final Executor executor;
   private final int mostKib;
@@ -103,6 +109,9 @@ final class RemoteWriteProxy implements HttpHandler {
     this.tracker = tracker;
     this.elections = elections;
     this.receivers = receivers;
+    this.senders =
+        new Senders(
+            world::nanoTime, (tenant, cluster) -> tracker.elected(tenant, cluster).isPresent());
     this.collisions = new LabelCollisions(settings.labels(), world::nanoTime);
     this.executor = executor;
     this.mostKib = (int) Math.min(Integer.MAX_VALUE, memory / KIB);
@@ -143,6 +152,7 @@ final class RemoteWriteProxy implements HttpHandler {
    *
    * @param duplicate whose samples were dropped, if nothing is left to forward
    * @param accepted whose own samples are left
+   * @param ownLabels see {@link WriteRequest#ownLabels}
    * @param refusal why some samples are refused; empty if none are
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -152,6 +162,7 @@ final class RemoteWriteProxy implements HttpHandler {
       byte[] body,
       Content kept,
       Content dropped,
+      Set<String> ownLabels,
       String refusal) {}
 
   @Override
@@ -272,7 +283,12 @@ final class RemoteWriteProxy implements HttpHandler {
     }
     try {
       byte[] bytes = SnappyBlock.decompress(incoming.body, (int) length);
-      WriteRequest request = WriteRequest.parse(bytes, incoming.format, settings.labels());
+      WriteRequest request =
+          WriteRequest.parse(
+              bytes,
+              incoming.format,
+              settings.labels(),
+              scrapes -> senders.find(incoming.tenant, scrapes));
       collisions.search(request);
       return decide(incoming, request, undecided);
     } finally {
@@ -342,6 +358,7 @@ final class RemoteWriteProxy implements HttpHandler {
             : incoming.body,
         kept,
         dropped,
+        request.ownLabels(),
         refusal);
   }
 
@@ -396,6 +413,9 @@ final class RemoteWriteProxy implements HttpHandler {
               if (outgoing.kept.values() > 0) { // metadata can succeed while all samples fail
                 report(answer, failure);
               }
+              if (answer != null && CONFLICT.matcher(textOf(answer)).find()) {
+                senders.onConflict(incoming.tenant, outgoing.ownLabels);
+              }
             })
         .thenApply(
             answer -> {
@@ -442,14 +462,18 @@ final class RemoteWriteProxy implements HttpHandler {
     } else if (answer.isDelivered()) {
       health.succeeded();
     } else {
-      String text =
-          answer.response().body() instanceof Body.Bytes bytes
-              ? new String(bytes.array(), StandardCharsets.UTF_8)
-              : "";
       health.failed(
-          "%s answered %d %s".formatted(receivers.name(), answer.received(), text).strip(),
+          "%s answered %d %s"
+              .formatted(receivers.name(), answer.received(), textOf(answer))
+              .strip(),
           world.nanoTime());
     }
+  }
+
+  private static String textOf(ReceiverAnswer answer) {
+    return answer.response().body() instanceof Body.Bytes bytes
+        ? new String(bytes.array(), StandardCharsets.UTF_8)
+        : "";
   }
 
   /** A success that also tells why the rest of the request was refused. */

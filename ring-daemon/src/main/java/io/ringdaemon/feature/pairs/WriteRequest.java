@@ -5,16 +5,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An uncompressed remote write request. It knows which replica each series comes from, and copies
  * the series that are kept, without the replica label. They are copied as bytes, so fields that are
- * unknown here survive. The {@link DaemonMetrics} count for the replica that has scraped them.
+ * unknown here survive. The {@link DaemonMetrics}, and other series with a cluster's label of their
+ * own, count for the replica that has scraped them.
  *
  * <p><b>Bounds:</b> {@link #MEMORY} times the size of the request, whatever it contains, and {@link
  * #MAX_SOURCES} replicas.
@@ -24,10 +31,12 @@ abstract class WriteRequest {
   static final int MEMORY = 6;
 
   private static final int MAX_SOURCES = 1_000;
+  private static final int MAX_SCRAPES = 10_000;
   private static final int MAX_DAEMON_SERIES = 10_000;
   private static final int SMALL_TABLE = 256 << 10;
 
-  // Columns of a series: its bytes, its source, the bytes left out of it, and the list around them.
+  // Columns of a series: its bytes, its source (until that is known, its scrape), the bytes left
+  // out of it, and the list around them.
   static final int FROM = 0;
   static final int TO = 1;
   static final int SOURCE = 2;
@@ -48,8 +57,48 @@ abstract class WriteRequest {
    */
   record Identity(Map<String, String> labels, long time) {}
 
-  /** One of the {@link DaemonMetrics}. {@code previous}: the source of the last other series. */
+  /**
+   * One of the {@link DaemonMetrics}. {@code previous}: the row of the last other series, or -1.
+   */
   private record DaemonSeries(int row, Content content, int previous) {}
+
+  /** The series of a request that have the same cluster, replica, job and instance. */
+  static final class Scrape {
+    static final long NO_INSTANCE = 0;
+
+    private record Key(Source labeled, long target) {}
+
+    private final Key key;
+    private final int index;
+    private final Content content = new Content();
+    private OptionalLong upTime = OptionalLong.empty();
+
+    private Scrape(Key key, int index) {
+      this.key = key;
+      this.index = index;
+      content.isSignOfLife = true;
+    }
+
+    /** The sender, if the labels tell the truth. */
+    Source labeled() {
+      return key.labeled;
+    }
+
+    /** A hash of job and instance. */
+    long target() {
+      return key.target;
+    }
+
+    /** Of the earliest sample. */
+    long time() {
+      return content.earliest;
+    }
+
+    /** Of the first series {@code up}. */
+    OptionalLong upTime() {
+      return upTime;
+    }
+  }
 
   /** What a source sent. */
   static final class Content {
@@ -115,7 +164,15 @@ abstract class WriteRequest {
   private final int[] last = new int[4];
 
   private int lastSource = -1;
-  private boolean isDaemonMetric; // the series that is being parsed
+  private final Map<Scrape.Key, Scrape> scrapes = new LinkedHashMap<>();
+  private @Nullable Scrape lastScrape;
+  private final Set<String> ownLabels = new HashSet<>();
+
+  // About the series that is being parsed.
+  private boolean isDaemonMetric;
+  private boolean isUp;
+  private long jobHash;
+  private long instanceHash; // 0 if it has no instance
 
   /** The rows of the daemon's metrics that describe another pair than their sender's. */
   private final List<Integer> aboutOthers = new ArrayList<>();
@@ -130,13 +187,21 @@ abstract class WriteRequest {
     this.others = table(2);
   }
 
-  /** Fails with {@link MalformedValueException}, whatever the bytes are, if they are no request. */
-  static WriteRequest parse(byte[] bytes, WriteFormat format, Labels labels) {
+  /**
+   * Fails with {@link MalformedValueException}, whatever the bytes are, if they are no request.
+   *
+   * @param senders finds the senders of the scrapes whose labels name another one
+   */
+  static WriteRequest parse(
+      byte[] bytes,
+      WriteFormat format,
+      Labels labels,
+      Function<List<Scrape>, Map<Scrape, Source>> senders) {
     WriteRequest request =
         format == WriteFormat.V1
             ? new WriteRequestV1(bytes, labels)
             : new WriteRequestV2(bytes, labels);
-    request.parse();
+    request.assign(request.parse(), senders);
     return request;
   }
 
@@ -148,7 +213,8 @@ abstract class WriteRequest {
     return new IntTable(columns, SMALL_TABLE + 2L * bytes.length);
   }
 
-  private void parse() {
+  /** Returns the {@link DaemonMetrics}, which belong to no scrape. */
+  private List<DaemonSeries> parse() {
     FieldReader reader = new FieldReader(bytes);
     while (reader.next()) {
       if (reader.field() == seriesField && reader.hasBytes()) {
@@ -166,18 +232,61 @@ abstract class WriteRequest {
       reader.read(series.get(row, FROM), series.get(row, TO));
       Content content = new Content();
       isDaemonMetric = false;
+      isUp = false;
+      jobHash = 0;
+      instanceHash = 0;
       int source = parseSeries(reader, row, content);
-      series.set(row, SOURCE, source);
       if (!isDaemonMetric) {
-        content.isSignOfLife = true;
-        contents.get(source).add(content);
-        lastOwn = source;
+        series.set(row, SOURCE, addToScrape(sources.get(source), content).index);
+        lastOwn = row;
       } else if (ofDaemon.size() < MAX_DAEMON_SERIES) {
+        series.set(row, SOURCE, ~source); // negative, to tell it from a scrape
         ofDaemon.add(new DaemonSeries(row, content, lastOwn));
       } else {
         throw new MalformedValueException(
             "more than " + MAX_DAEMON_SERIES + " of the daemon's metrics about pairs in a request");
       }
+    }
+    return ofDaemon;
+  }
+
+  /** In a request with very many targets, the last ones count as series without an instance. */
+  private Scrape addToScrape(Source labeled, Content content) {
+    long target = instanceHash == 0 ? Scrape.NO_INSTANCE : instanceHash + Long.reverse(jobHash);
+    Scrape scrape = lastScrape;
+    if (scrape == null || scrape.target() != target || !scrape.labeled().equals(labeled)) {
+      Scrape.Key key = new Scrape.Key(labeled, target);
+      boolean fits = scrapes.size() < MAX_SCRAPES || scrapes.containsKey(key);
+      scrape =
+          scrapes.computeIfAbsent(
+              fits ? key : new Scrape.Key(labeled, Scrape.NO_INSTANCE),
+              it -> new Scrape(it, scrapes.size()));
+      lastScrape = scrape;
+    }
+    scrape.content.add(content);
+    if (isUp && scrape.upTime.isEmpty()) {
+      scrape.upTime = OptionalLong.of(content.earliest);
+    }
+    return scrape;
+  }
+
+  /** Gives each series to its sender. */
+  private void assign(
+      List<DaemonSeries> ofDaemon, Function<List<Scrape>, Map<Scrape, Source>> senders) {
+    List<Scrape> all = List.copyOf(scrapes.values());
+    Map<Scrape, Source> found = senders.apply(all);
+    int[] sourceOfScrape = new int[all.size()];
+    for (Scrape scrape : all) {
+      int source = indexOf(found.getOrDefault(scrape, scrape.labeled()));
+      sourceOfScrape[scrape.index] = source;
+      contents.get(source).add(scrape.content);
+      if (!sources.get(source).equals(scrape.labeled())) {
+        ownLabels.add(scrape.labeled().cluster());
+      }
+    }
+    for (int row = 0; row < series.rows(); row++) {
+      int parsed = series.get(row, SOURCE);
+      series.set(row, SOURCE, parsed < 0 ? ~parsed : sourceOfScrape[parsed]);
     }
     ofDaemon.forEach(this::giveToSender);
   }
@@ -190,7 +299,9 @@ abstract class WriteRequest {
     int labeled = series.get(one.row, SOURCE);
     String replica = sources.get(labeled).replica;
     int sender =
-        IntStream.concat(IntStream.of(one.previous), IntStream.range(0, sources.size()))
+        IntStream.concat(
+                IntStream.of(one.previous < 0 ? -1 : series.get(one.previous, SOURCE)),
+                IntStream.range(0, sources.size()))
             .filter(
                 it ->
                     it >= 0
@@ -224,6 +335,21 @@ abstract class WriteRequest {
   /** Is shown each label that tells neither the cluster nor the replica. */
   final void onOtherLabel(int nameFrom, int nameTo, int valueFrom, int valueTo) {
     isDaemonMetric |= DaemonMetrics.isMark(bytes, nameFrom, nameTo, valueFrom, valueTo);
+    if (DaemonMetrics.isText("__name__", bytes, nameFrom, nameTo)) {
+      isUp = DaemonMetrics.isText("up", bytes, valueFrom, valueTo);
+    } else if (DaemonMetrics.isText("job", bytes, nameFrom, nameTo)) {
+      jobHash = hash(valueFrom, valueTo);
+    } else if (DaemonMetrics.isText("instance", bytes, nameFrom, nameTo)) {
+      instanceHash = hash(valueFrom, valueTo);
+    }
+  }
+
+  private long hash(int from, int to) {
+    long hash = 0;
+    for (int at = from; at < to; at++) {
+      hash = hash * 1_000_003 + bytes[at];
+    }
+    return hash;
   }
 
   final boolean isClusterLabel(int from, int to) {
@@ -251,7 +377,15 @@ abstract class WriteRequest {
         && Arrays.equals(bytes, replicaFrom, replicaTo, bytes, last[2], last[3])) {
       return lastSource;
     }
-    Source source = new Source(text(clusterFrom, clusterTo), text(replicaFrom, replicaTo));
+    last[0] = clusterFrom;
+    last[1] = clusterTo;
+    last[2] = replicaFrom;
+    last[3] = replicaTo;
+    lastSource = indexOf(new Source(text(clusterFrom, clusterTo), text(replicaFrom, replicaTo)));
+    return lastSource;
+  }
+
+  private int indexOf(Source source) {
     Integer known = indexes.get(source);
     if (known == null) {
       if (sources.size() == MAX_SOURCES) {
@@ -262,11 +396,6 @@ abstract class WriteRequest {
       sources.add(source);
       contents.add(new Content());
     }
-    last[0] = clusterFrom;
-    last[1] = clusterTo;
-    last[2] = replicaFrom;
-    last[3] = replicaTo;
-    lastSource = known;
     return known;
   }
 
@@ -281,6 +410,11 @@ abstract class WriteRequest {
 
   final Content content(Source source) {
     return contents.get(Objects.requireNonNull(indexes.get(source)));
+  }
+
+  /** The values of the cluster's label that don't name the sender of their series. */
+  final Set<String> ownLabels() {
+    return ownLabels;
   }
 
   /** How many series the request has. */

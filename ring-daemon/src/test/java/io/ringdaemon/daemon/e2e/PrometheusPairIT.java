@@ -3,11 +3,14 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.process.ProcessGroup;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -22,6 +25,8 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -190,6 +195,126 @@ class PrometheusPairIT {
         // Prometheus refuses samples that are out of order or duplicates with 400.
         assertThat(node.metric("ring_daemon_ha_requests_total{status=\"4")).isZero();
       }
+    }
+  }
+
+  /** Serves an exporter whose series have the label {@code cluster}, and fill several requests. */
+  private static HttpServer exporter() throws IOException {
+    byte[] page =
+        IntStream.range(0, 50)
+            .mapToObj(shard -> "docs{cluster=\"search\",shard=\"" + shard + "\"} 1\n")
+            .collect(Collectors.joining())
+            .getBytes(StandardCharsets.UTF_8);
+    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        call -> {
+          call.getResponseHeaders().add("Content-Type", "text/plain; version=0.0.4");
+          call.sendResponseHeaders(200, page.length);
+          call.getResponseBody().write(page);
+          call.close();
+        });
+    server.start();
+    return server;
+  }
+
+  private static String writeTo(int port, int batch) {
+    return """
+        remote_write:
+          - url: http://127.0.0.1:%d/api/v1/write
+            queue_config: {batch_send_deadline: 1s, max_shards: 1, max_samples_per_send: %d}
+        """
+        .formatted(port, batch);
+  }
+
+  private Replica scraper(String pair, String name, int target, int proxy) throws IOException {
+    int port = DaemonProcess.freePort();
+    String config =
+        """
+        global: {scrape_interval: %dms, external_labels: {cluster: %s, __replica__: %s}}
+        scrape_configs: [{job_name: %2$s, static_configs: [{targets: ['127.0.0.1:%d']}]}]
+        """
+            .formatted(SCRAPE.toMillis(), pair, name, target);
+    return new Replica(
+        pair, name, port, prometheus(pair + name, port, config + writeTo(proxy, 20)));
+  }
+
+  private int startProxy(Cluster cluster) throws Exception {
+    assumeTrue(prometheus().isPresent(), "no prometheus here: apt-get install prometheus");
+    prometheus("receiver", receiver, "global: {}\n");
+    int proxy = DaemonProcess.freePort();
+    cluster.add(
+        "ring",
+        DaemonProcess.freePort(),
+        List.of(
+            "--set=ha.enabled=true",
+            "--set=ha.forward_to=[http://127.0.0.1:%d/api/v1/write]".formatted(receiver),
+            "--set=ha.listen_address=127.0.0.1:" + proxy,
+            "--set=ha.failover_timeout=1m"));
+    cluster.settled(cluster.nodes, START);
+    return proxy;
+  }
+
+  /** Once all replicas run, the receiver gets exactly the samples of each pair's elected one. */
+  private void checkStoredOnce(Cluster cluster, List<Replica> replicas, String series)
+      throws Exception {
+    for (Replica replica : replicas) {
+      String query = series.formatted(replica.pair) + "[5m]";
+      cluster.until(START, replica + " scrapes", () -> times(replica.port, query).size() > SOME);
+    }
+    long since = System.currentTimeMillis();
+    for (String pair : List.of("eu", "us")) {
+      String query = series.formatted(pair) + "[5m]";
+      cluster.until(
+          START, query + " arrives", () -> times(receiver, query).tailSet(since).size() > SOME);
+      NavigableSet<Long> received = times(receiver, query).tailSet(since, true);
+      String name = elected(cluster.nodes.get(0), pair);
+      Replica elected =
+          replicas.stream()
+              .filter(it -> it.pair.equals(pair) && it.name.equals(name))
+              .findAny()
+              .orElseThrow();
+      assertThat(received).isEqualTo(between(times(elected.port, query), since, received.last()));
+    }
+  }
+
+  @Test
+  void seriesWithALabelClusterOfTheirOwnAreStoredOnceForEachPair() throws Exception {
+    HttpServer exporter = exporter();
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {
+      int proxy = startProxy(cluster);
+      List<Replica> replicas = new ArrayList<>();
+      for (String name : List.of("eu-0", "eu-1", "us-0", "us-1")) {
+        replicas.add(scraper(name.substring(0, 2), name, exporter.getAddress().getPort(), proxy));
+      }
+
+      checkStoredOnce(cluster, replicas, "docs{job='%s', cluster='search', shard='25'}");
+      assertThat(cluster.nodes.get(0).json("/api/v1/health").toString())
+          .doesNotContain("label_collision");
+    } finally {
+      exporter.stop(0);
+    }
+  }
+
+  /** The replica a of one pair is elected, and the replica b of the other. */
+  @Test
+  void pairsBehindARelayKeepElectionsOfTheirOwn() throws Exception {
+    try (Cluster cluster = EmbeddedDaemon.cluster(folder)) {
+      int relay = DaemonProcess.freePort();
+      prometheus("relay", relay, writeTo(startProxy(cluster), 2_000));
+      List<Replica> replicas = new ArrayList<>();
+      replicas.add(scraper("eu", "a", receiver, relay));
+      replicas.add(scraper("us", "b", receiver, relay));
+      DaemonProcess node = cluster.nodes.get(0);
+      cluster.until(
+          START,
+          "both are elected",
+          () -> (elected(node, "eu") + elected(node, "us")).equals("ab"));
+      replicas.add(scraper("eu", "b", receiver, relay));
+      replicas.add(scraper("us", "a", receiver, relay));
+
+      checkStoredOnce(cluster, replicas, "go_goroutines{job='%s'}");
+      assertThat(elected(node, "eu") + elected(node, "us")).isEqualTo("ab");
     }
   }
 

@@ -34,7 +34,7 @@ class LabelCollisionsTest {
 
   private List<Finding> found(WriteFormat format, Series... series) {
     collisions.search(
-        WriteRequest.parse(WriteRequests.of(format, List.of(series)), format, LABELS));
+        WriteRequests.parse(WriteRequests.of(format, List.of(series)), format, LABELS));
     return collisions.problems();
   }
 

@@ -30,7 +30,7 @@ class WriteRequestTest {
           Series.of(2_000, "__replica__", "a", "cluster", "prod", "zone", "z"));
 
   private static WriteRequest parse(WriteFormat format, byte[] bytes) {
-    return WriteRequest.parse(bytes, format, LABELS);
+    return WriteRequests.parse(bytes, format, LABELS);
   }
 
   @ParameterizedTest

@@ -149,4 +149,9 @@ public final class WriteRequests {
   private static String text(UnknownFieldSet fields, int number, int index) {
     return fields.getField(number).getLengthDelimitedList().get(index).toStringUtf8();
   }
+
+  /** Takes the labels of each series for its sender. */
+  static WriteRequest parse(byte[] bytes, WriteFormat format, WriteRequest.Labels labels) {
+    return WriteRequest.parse(bytes, format, labels, scrapes -> Map.of());
+  }
 }
