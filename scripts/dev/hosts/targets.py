@@ -41,14 +41,14 @@ def at_rest(hosts: list[Host]) -> list[str]:
     return [min(it) for it in found]
 
 
-def start(host: Host, seeds: list[Host], server: str) -> None:
+def start(host: Host, seeds: list[Host], server: str, has_checks: bool = True) -> None:
     line = re.findall("^http_sd_configs.*", (ROOT / "docs/scrape-targets.md").read_text(), re.MULTILINE)[0]
     ready = "9090/-/ready"
     if server == "vmagent":
         line, ready = line.replace(", refresh_interval: 10s", ""), "8429/health"
     host.write("server.yml", f"scrape_configs:\n- job_name: node\n  scrape_interval: 1s\n  {line}\n")
     host.write("node-1.json", json.dumps([{"targets": [f"{SWITCH}:{port}" for port in PORTS]}]))
-    ring = {"checks": [{"http": f"http://127.0.0.1:{ready}", "interval": "1s", "threshold": 2}]}
+    ring = {"checks": [{"http": f"http://127.0.0.1:{ready}", "interval": "1s", "threshold": 2}] if has_checks else []}
     host.start_daemon(seeds, {"rings": {"prometheus": ring}, "targets": {"node": {"files": ["node-*.json"]}}})
     host.start("server", *SERVERS[server])
 
@@ -64,13 +64,38 @@ def fail(host: Host, what: str) -> None:
     host.repair()
 
 
+def fail_without_checks(server: str) -> None:
+    hosts = [Host() for _ in range(3)]
+    for host in hosts:
+        start(host, hosts, server, has_checks=False)
+    owners = at_rest(hosts)
+    restarted, dead = hosts[:2]
+    restarted.stop("server")
+    dead.stop("server")
+    since = now()
+    time.sleep(100)
+    restarted.repair()
+    took = 100 + until("others scrape all", lambda: all(scrapers(since + 1)), limit=140)
+    check(165 < took < 220, f"others scraped every target {took:.1f} s after kill -9 of a server")
+    kept = [it for it, owner in zip(scrapers(since + 1), owners, strict=True) if owner == restarted.ip]
+    check(all(it == {restarted.ip} for it in kept), "a server that was away for 100 s kept its targets")
+    dead.repair()
+    check(at_rest(hosts) == owners, "the targets returned")
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--server", choices=SERVERS, default="prometheus")
-    server = parser.parse_args().server
+    parser.add_argument("--without-checks", action="store_true", help="only let a server die that no health check watches")
+    options = parser.parse_args()
+    server = options.server
     begin(server)
     for port in PORTS:
         threading.Thread(target=ThreadingHTTPServer((SWITCH, port), Target).serve_forever, args=(60,), daemon=True).start()
+    if options.without_checks:
+        fail_without_checks(server)
+        end()
+        return
     hosts = [Host() for _ in range(3)]
     for host in hosts:
         host.unplug()

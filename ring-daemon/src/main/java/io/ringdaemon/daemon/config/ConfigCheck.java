@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Refuses valid values that would be insecure, would not work, or would isolate this node. */
 public final class ConfigCheck {
@@ -26,11 +25,7 @@ public final class ConfigCheck {
 
   /** What works, but probably not as intended. */
   public static List<String> warnings(DaemonConfig config) {
-    return Stream.concat(
-            ConfigWarnings.of(config).stream(),
-            config.features().flatMap(feature -> feature.warning(config).stream()))
-        .distinct()
-        .toList();
+    return ConfigWarnings.of(config).stream().distinct().toList();
   }
 
   /** Every reason why {@code config} must not be started. */

@@ -10,11 +10,6 @@ public interface FeatureConfig {
   /** Adds every reason why it must not be started. Only called if it is enabled. */
   void check(DaemonConfig whole, List<String> problems);
 
-  /** What works, but probably not as intended. */
-  default Optional<String> warning(DaemonConfig whole) {
-    return Optional.empty();
-  }
-
   /** The store that it uses, unless that is a ring's. */
   default Optional<KvStoreConfig> store() {
     return Optional.empty();

@@ -3,7 +3,6 @@ package io.ringdaemon.daemon.config;
 import java.net.URL;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -77,15 +76,5 @@ public record TargetsConfig(String ring, List<String> files, List<String> urls, 
     if (files.isEmpty() && urls.isEmpty()) {
       problems.add(path(whole) + ": name files or urls with the targets");
     }
-  }
-
-  @Override
-  public Optional<String> warning(DaemonConfig whole) {
-    return Optional.ofNullable(whole.rings().get(ringIn(whole)))
-        .filter(it -> it.register() && it.checks().isEmpty())
-        .map(
-            any ->
-                "rings.%s.checks: nobody takes over the targets of a dead server on this host: add {http: \"http://127.0.0.1:9090/-/ready\"}"
-                    .formatted(ringIn(whole)));
   }
 }

@@ -15,14 +15,10 @@ import java.util.stream.Stream;
  * One list of targets and who owns them. After a start it has no answer until the ring looks
  * complete, for at most a minute. Otherwise a host whose network is late would scrape everything.
  *
- * <p><b>Threading:</b> {@link #update} in one thread at a time, all else in any. <b>Bounds:</b>
- * {@link #MAX_MOVES} moves.
+ * <p><b>Threading:</b> any thread. <b>Bounds:</b> {@link #MAX_MOVES} moves.
  */
 final class TargetList {
   private static final long START = Duration.ofMinutes(1).toNanos();
-
-  /** More than twice Prometheus' default {@code refresh_interval}. */
-  private static final long ABANDONED = Duration.ofSeconds(150).toNanos();
 
   private static final int MAX_MOVES = 500;
 
@@ -31,6 +27,7 @@ final class TargetList {
 
   final String name;
   final Sources sources;
+  final Fetches fetches;
   private final World world;
   private final String selfId;
   private final long started;
@@ -40,7 +37,6 @@ final class TargetList {
   private volatile List<Shares.Move> moves = List.of();
   private volatile boolean joined;
   private volatile boolean answered;
-  private volatile long lastAsked;
   private volatile boolean lastAnswerHadTargets;
 
   TargetList(String name, Sources sources, World world, String selfId, Ring ring) {
@@ -49,17 +45,17 @@ final class TargetList {
     this.world = world;
     this.selfId = selfId;
     this.started = world.nanoTime();
-    this.lastAsked = started;
-    this.legacy = new View(sources.content(false), Shares.of(ring, List.of()));
+    this.fetches = new Fetches(name, selfId, world::nanoTime);
+    this.legacy = new View(sources.content(false), Shares.of(ring, List.of(), List.of()));
     this.utf8 = legacy;
   }
 
-  @SuppressWarnings("ReferenceEquality") // a ring is the same object until it changes
-  void update(Ring ring) {
-    Ring before = shares().ring();
-    utf8 = view(ring, sources.content(true));
-    legacy = view(ring, sources.content(false));
-    if (joined && ring != before) {
+  synchronized void update(Ring ring) {
+    Shares before = shares();
+    List<String> skipped = fetches.skipped(ring);
+    utf8 = view(ring, skipped, sources.content(true));
+    legacy = view(ring, skipped, sources.content(false));
+    if (joined && !before.hasServers(ring, skipped)) {
       moves =
           Stream.concat(shares().movesSince(before, world.now()).stream(), moves().stream())
               .limit(MAX_MOVES)
@@ -68,14 +64,15 @@ final class TargetList {
     joined = joined || !isStarting() || looksComplete(ring);
   }
 
-  @SuppressWarnings("ReferenceEquality") // both are the same objects until they change
-  private View view(Ring ring, Sources.Content content) {
+  @SuppressWarnings("ReferenceEquality") // targets are the same object until they change
+  private View view(Ring ring, List<String> skipped, Sources.Content content) {
     return new View(
         content,
         Stream.of(utf8.shares, legacy.shares)
-            .filter(known -> known.ring() == ring && known.targets() == content.targets())
+            .filter(
+                known -> known.hasServers(ring, skipped) && known.targets() == content.targets())
             .findFirst()
-            .orElseGet(() -> Shares.of(ring, content.targets())));
+            .orElseGet(() -> Shares.of(ring, skipped, content.targets())));
   }
 
   private boolean isStarting() {
@@ -93,10 +90,15 @@ final class TargetList {
         && up.stream().allMatch(one -> one.serves(Operation.LIVE));
   }
 
-  /** This host's share. Fails with status 503, at which a server keeps the targets that it has. */
-  List<Target> answer(boolean acceptsUtf8Names) {
-    lastAsked = world.nanoTime();
+  /**
+   * This host's share. Fails with status 503, at which a server keeps the targets that it has.
+   *
+   * @param refreshSeconds the interval that the request names; 0 if it names none
+   */
+  List<Target> answer(boolean acceptsUtf8Names, long refreshSeconds) {
+    boolean isServer = fetches.onRequest(refreshSeconds);
     utf8Names = acceptsUtf8Names;
+    followFetches();
     View view = acceptsUtf8Names ? utf8 : legacy;
     Sources.Content now = view.content;
     if (!now.read() || (!answered && isStarting() && !now.reached())) {
@@ -111,8 +113,19 @@ final class TargetList {
     }
     List<Target> own = view.shares.ownedBy(selfId);
     answered = true;
-    lastAnswerHadTargets = !own.isEmpty();
+    if (isServer) {
+      lastAnswerHadTargets = !own.isEmpty();
+    }
     return own;
+  }
+
+  /** A server that returns gets its targets with its first answer. */
+  private void followFetches() {
+    if (!shares().skipped().equals(fetches.skipped(shares().ring()))) {
+      synchronized (this) {
+        update(shares().ring());
+      }
+    }
   }
 
   Shares shares() {
@@ -143,9 +156,16 @@ final class TargetList {
             isAbandoned() && now.ownedBy(Shares.NOBODY).isEmpty() ? selfId : Shares.NOBODY);
   }
 
-  /** Whether that instance is this host's, and has targets that no server asks for. */
-  boolean isIdle(String id) {
-    return id.equals(selfId) && joined && isAbandoned() && owned() > 0;
+  /** Whether the instance is healthy, but its server has stopped fetching the list. */
+  boolean isIdle(Instance instance) {
+    return joined
+        && instance.serves(Operation.LIVE)
+        && fetches.hasStopped(instance, shares().ring());
+  }
+
+  /** Whether other servers have this host's targets, because its own has stopped. */
+  boolean isTakenOver() {
+    return shares().skipped().contains(selfId) && !shares().targets().isEmpty();
   }
 
   boolean isScrapedHere() {
@@ -153,7 +173,7 @@ final class TargetList {
   }
 
   private boolean isAbandoned() {
-    return world.nanoTime() - lastAsked > ABANDONED;
+    return fetches.hasStoppedHere(shares().ring());
   }
 
   String path() {

@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
@@ -84,12 +85,23 @@ public final class Targets implements Feature {
                       member.config().selfId(),
                       member.ring());
               lists.add(list);
-              repeat(threads, () -> list.update(member.ring()));
+              AtomicLong announced = new AtomicLong();
+              repeat(threads, () -> follow(list, member, announced, node.world().loop()));
             });
     if (!lists.isEmpty()) {
       repeat(threads, () -> lists.forEach(list -> list.sources.refresh(node.world().nanoTime())));
     }
     return new Targets(lists, threads::shutdownNow);
+  }
+
+  private static void follow(
+      TargetList list, RingMember member, AtomicLong announced, Executor loop) {
+    list.update(member.ring());
+    long value = list.fetches.announcement(member.ring());
+    if (announced.getAndSet(value) != value) {
+      loop.execute(
+          () -> member.lifecycler().ifPresent(it -> it.publish(list.fetches.component(), value)));
+    }
   }
 
   private static void repeat(ScheduledExecutorService threads, Runnable task) {
@@ -116,6 +128,16 @@ public final class Targets implements Feature {
                 list.owned() == 0
                     ? "Start the servers."
                     : "Add " + list.path() + " to its http_sd_configs."));
+      }
+      if (list.isTakenOver()) {
+        problems.add(
+            new Finding(
+                ProblemCode.TARGETS_UNSCRAPED,
+                Finding.Level.WARNING,
+                "not scraping",
+                "No server on this host fetches the list %s.".formatted(list.name),
+                "Other servers scrape its targets until it returns.",
+                "Start the server, or add " + list.path() + " to its http_sd_configs."));
       }
       list.problems().stream()
           .limit(MAX_PROBLEMS)
@@ -156,7 +178,14 @@ public final class Targets implements Feature {
     boolean utf8Names =
         request.query().text("utf8").equals("true")
             || UTF8_AGENTS.matcher(request.header("User-Agent").orElse("")).lookingAt();
-    return Response.streamed(200, "application/json", TargetFormat.write(list.answer(utf8Names)));
+    long refreshSeconds =
+        request
+            .header("X-Prometheus-Refresh-Interval-Seconds")
+            .filter(it -> it.matches("\\d{1,8}(\\.\\d+)?"))
+            .map(it -> (long) Math.ceil(Double.parseDouble(it)))
+            .orElse(0L);
+    return Response.streamed(
+        200, "application/json", TargetFormat.write(list.answer(utf8Names, refreshSeconds)));
   }
 
   private HttpProblem notFound() {
@@ -190,7 +219,7 @@ public final class Targets implements Feature {
                 .number("Targets", it -> it.item.count()));
     return new FeaturePage(
         summary,
-        "Each scrape target belongs to one server. Only a server's own daemon knows whether it asks for its share.",
+        "Each scrape target belongs to one server. A server that stops asking for its share loses it to the others.",
         FeaturePage.problemsOr(summary, "No target is known to be without a server."),
         tiles(),
         tables);
@@ -220,7 +249,7 @@ public final class Targets implements Feature {
   }
 
   private static boolean isIdle(Row<Instance> server) {
-    return server.list.isIdle(server.item.id());
+    return server.list.isIdle(server.item);
   }
 
   private static String server(String id) {

@@ -230,14 +230,9 @@ class ConfigCheckTest {
   }
 
   @Test
-  void targetsWithoutACheckGetAWarning() {
-    String targets = "targets: {node: {urls: ['http://h/secret']}}";
-    assertThat(ConfigCheck.warnings(ConfigFiles.read(directory, targets)))
-        .singleElement()
-        .asString()
-        .startsWith("rings.default.checks");
+  void targetsNeedNoCheckAndTheirUrlIsHidden() {
     DaemonConfig checked =
-        ConfigFiles.read(directory, targets, "rings.default.checks=[{tcp: 'h:1'}]");
+        ConfigFiles.read(directory, "targets: {node: {urls: ['http://h/secret']}}");
     assertThat(ConfigCheck.warnings(checked)).isEmpty();
     assertThat(ConfigText.whole(checked)).doesNotContain("h/secret");
   }

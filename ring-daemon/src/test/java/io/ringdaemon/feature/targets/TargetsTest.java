@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.ringdaemon.SteppedLoop;
 import io.ringdaemon.daemon.config.TargetsConfig;
+import io.ringdaemon.ring.Instance;
+import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Site;
@@ -37,6 +39,9 @@ public class TargetsTest {
   private static final String PATH = "/api/v1/rings/default/targets/node";
   private static final String ALONE = "a:ACTIVE:2000000000";
   private static final String TWO = ALONE + " b:ACTIVE:4000000000";
+
+  private static final long FETCHING = 1;
+  private static final long STOPPED = 2;
 
   @TempDir Path folder;
   private final SteppedLoop loop = new SteppedLoop();
@@ -247,7 +252,7 @@ public class TargetsTest {
     start("address");
     write("a.yml", "- targets: [x]");
     after(61, ALONE);
-    loop.standStill(Duration.ofMinutes(3));
+    loop.standStill(Duration.ofMinutes(4));
     assertThat(list.isScrapedHere()).as("it stopped asking").isFalse();
 
     after(1, ALONE);
@@ -261,6 +266,88 @@ public class TargetsTest {
     assertThat(list.moves()).isEmpty();
   }
 
+  /** Lets time pass without a request, while the daemon of b announces {@code ofB}. */
+  private int ownedAfter(int seconds, long ofB) {
+    loop.standStill(Duration.ofSeconds(seconds));
+    Ring ring = Views.ring("default", 3, TWO);
+    Instance b = ring.instance("b").orElseThrow();
+    var announced = b.desc().withVersions(Map.of(list.fetches.component(), ofB));
+    list.sources.refresh(loop.nanoTime());
+    list.update(
+        ring.next(
+            "next",
+            ring.asOf(),
+            List.of(
+                ring.instance("a").orElseThrow(),
+                new Instance(announced, announced.tokens(), b.health(), ring.asOf(), false))));
+    return list.owned();
+  }
+
+  private int fetch(String interval) {
+    var headers = Map.of("x-prometheus-refresh-interval-seconds", interval);
+    return new JsonMapper()
+        .readTree(site.ask("GET", PATH, headers, "").body())
+        .at("/0/targets")
+        .size();
+  }
+
+  private int startWithTwentyTargets(long ofB) throws IOException {
+    start("address");
+    write("a.yml", "- targets: " + IntStream.range(0, 20).mapToObj(i -> "h" + i).toList());
+    int share = ownedAfter(1, ofB);
+    assertThat(share).isBetween(1, 19);
+    return share;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.5, 180", "10, 180", "60, 185", "600, 1805", "nonsense, 185"})
+  void aServerLosesItsTargetsAfterThreeRefreshesAndThreeMinutes(String interval, int seconds)
+      throws IOException {
+    int share = startWithTwentyTargets(FETCHING);
+    fetch(interval);
+
+    assertThat(ownedAfter(seconds, FETCHING)).isEqualTo(share);
+    assertThat(site.get("/api/v1/health").body()).doesNotContain("targets_unscraped");
+    assertThat(ownedAfter(1, FETCHING)).isZero();
+    assertThat(list.moves()).singleElement().returns(share, Shares.Move::count);
+    assertThat(list.unscraped()).isEmpty();
+    assertThat(site.get("/api/v1/health").body()).contains("Other servers scrape its targets");
+
+    assertThat(fetch(interval)).as("they return with its first request").isEqualTo(share);
+    assertThat(site.get("/api/v1/health").body()).doesNotContain("targets_unscraped");
+  }
+
+  @Test
+  void targetsMoveOnlyToAServerThatFetches() throws IOException {
+    int share = startWithTwentyTargets(STOPPED);
+    assertThat(fetch("10")).isEqualTo(20);
+    assertThat(site.page("/targets").body()).contains("Not scraping");
+
+    assertThat(ownedAfter(200, STOPPED)).isEqualTo(share);
+    assertThat(ownedAfter(1, 0)).as("nothing is known of b").isEqualTo(share);
+    assertThat(list.unscraped()).hasSize(share);
+  }
+
+  @Test
+  void neitherALookAtTheListNorAFasterJobChangesTheWait() throws IOException {
+    int share = startWithTwentyTargets(FETCHING);
+    fetch("600");
+    fetch("10");
+    assertThat(ownedAfter(1800, FETCHING)).isEqualTo(share);
+
+    assertThat(ownedAfter(10, FETCHING)).isZero();
+    assertThat(site.get(PATH).body()).isEqualTo("[]\n");
+  }
+
+  @Test
+  void aDaemonThatHasStartedExpectsTheIntervalOfTheOtherServers() throws IOException {
+    long everyTenMinutes = 600 << 2 | FETCHING;
+    int share = startWithTwentyTargets(everyTenMinutes);
+
+    assertThat(ownedAfter(1800, everyTenMinutes)).isEqualTo(share);
+    assertThat(ownedAfter(10, everyTenMinutes)).isZero();
+  }
+
   @Test
   void aHostThatStartsWaitsForTheOthers() throws IOException {
     start("address");
@@ -269,7 +356,7 @@ public class TargetsTest {
     assertThat(after(1, TWO + " c:JOINING:5").status()).isEqualTo(503);
     assertThat(after(1, TWO).status()).isEqualTo(200);
     assertThat(after(1, TWO + ":z:dead").body()).contains("\"x\"");
-    loop.standStill(Duration.ofMinutes(3));
+    loop.standStill(Duration.ofMinutes(4));
     assertThat(site.page("/targets").body()).contains("Nobody scrapes 1 target", "Not scraping");
   }
 
