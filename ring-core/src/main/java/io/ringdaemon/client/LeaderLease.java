@@ -118,6 +118,7 @@ public final class LeaderLease implements AutoCloseable {
   }
 
   private void renew() {
+    long toldAt = System.nanoTime() - LOOK.toNanos();
     try {
       while (!closed && !client.closed()) {
         RingState state = client.state();
@@ -127,11 +128,26 @@ public final class LeaderLease implements AutoCloseable {
           TimeUnit.MILLISECONDS.sleep(request().toMillis());
         } else {
           explain(state);
-          client.awaitChange(state, LOOK);
+          if (System.nanoTime() - toldAt >= LOOK.toNanos()) {
+            toldAt = System.nanoTime();
+            tellOfWait(state);
+          }
+          client.awaitChange(state, LOOK.minusNanos(System.nanoTime() - toldAt));
         }
       }
     } catch (InterruptedException e) {
       held = Held.NOTHING; // closed
+    }
+  }
+
+  /** The refused request lets the daemons report it if the leader's host has no such process. */
+  private void tellOfWait(RingState state) {
+    try {
+      if (state.leader().isPresent() && !state.ring().options().isOfApplications()) {
+        client.request("POST", path, TIMEOUT);
+      }
+    } catch (IOException unheard) {
+      // only that report depends on it
     }
   }
 

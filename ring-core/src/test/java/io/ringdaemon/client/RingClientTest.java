@@ -358,6 +358,16 @@ class RingClientTest {
   }
 
   @Test
+  void aProcessThatWaitsForTheLeadTellsItsDaemon() throws Exception {
+    follow(daemon, "v1", "b");
+    try (LeaderLease lease = client.lead()) {
+      daemon.next("POST").answer("{\"granted\": false}");
+      assertThat(lease.isHeld()).isFalse();
+      daemon.close();
+    }
+  }
+
+  @Test
   void aLeaseIsGivenBackWhenTheWorkHasEnded() throws Exception {
     follow(daemon, "v1", "a");
     LeaderLease lease = client.lead();

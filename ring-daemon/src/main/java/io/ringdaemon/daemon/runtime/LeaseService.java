@@ -8,6 +8,7 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.time.World;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Predecessor;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +31,7 @@ public final class LeaseService {
   private final RingMember member;
   private final Key<LeaderRecord> key;
   private final WorkLease lease;
+  private final LeadPrograms programs;
   private final CompletableFuture<Void> idle = new CompletableFuture<>();
   private boolean writing;
   private boolean leaving;
@@ -47,6 +49,7 @@ public final class LeaseService {
             member.config().selfId(),
             life,
             epoch -> member.majority().map(votes -> votes.follows(epoch)).orElse(true));
+    this.programs = new LeadPrograms(world, member);
     store.watch(key, this::onRecord);
   }
 
@@ -79,6 +82,11 @@ public final class LeaseService {
     return member.majority().isEmpty() || lease.previousWorkEnded(epoch, world.nanoTime());
   }
 
+  /** Empty unless the leader's work runs nowhere, although other hosts offer it. Any thread. */
+  Optional<Finding> problem() {
+    return programs.problem();
+  }
+
   /** Whether a command has a lease. */
   public boolean busy() {
     return lease.busy(world.nanoTime());
@@ -103,6 +111,7 @@ public final class LeaseService {
   public WorkLease.Response ask(String holder) {
     assert world.loop().inside() : "outside the loop";
     Leadership leadership = member.leadership().orElseThrow();
+    programs.onRequest(leadership);
     return lease.request(holder, leadership, world.nanoTime());
   }
 

@@ -92,7 +92,7 @@ final class LeadLoop {
         }
         pauses.reset();
         problem = new CommandFailure(ExitCode.NO, turn.reason());
-        waitFor(turn, left(began, LOOK));
+        waitFor(turn, began);
       } catch (CommandFailure failure) {
         if (failure.exitCode() != ExitCode.UNREACHABLE) {
           throw failure;
@@ -108,7 +108,8 @@ final class LeadLoop {
   }
 
   /** Says why it isn't our turn, and returns when that may be different. */
-  private void waitFor(LeaseClient.Lease turn, Duration limit) {
+  private void waitFor(LeaseClient.Lease turn, long began) {
+    Duration limit = left(began, LOOK);
     JsonNode leader = leases.look(Duration.ZERO);
     if (leader.path("isLeader").asBoolean(false)) {
       work.say("Waiting to start: " + turn.reason());
@@ -117,7 +118,15 @@ final class LeadLoop {
     }
     String id = Printable.text(Table.field(leader, "leaderId"));
     work.say(id.isEmpty() ? "Waiting: there is no leader." : "Waiting: " + id + " is the leader.");
-    leases.look(limit);
+    leader = leases.look(limit);
+    // The daemons report a program that keeps asking while the leader's host has none. A single run
+    // with a time limit is expected to wait in vain, so it asks again only when this node leads.
+    while (once
+        && timeout.isPresent()
+        && !leader.path("isLeader").asBoolean(false)
+        && !left(began, LOOK).isZero()) {
+      leader = leases.look(left(began, LOOK));
+    }
   }
 
   /** Runs the command; its exit code, or empty when the lead was lost and shall be awaited anew. */

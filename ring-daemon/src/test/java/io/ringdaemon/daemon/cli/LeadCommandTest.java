@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real commands, and a daemon that grants leases as the test says. */
@@ -116,6 +117,20 @@ class LeadCommandTest {
     assertThat(outcome.code()).isEqualTo(3);
     assertThat(outcome.err())
         .containsSubsequence("Waiting for the daemon.", "Not yet.", "Starting the command.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--once, 1", "--once=false, 6"})
+  void onlyASingleRunWithATimeoutWaitsWithoutAskingAgain(String option, int asked) {
+    Supplier<String> longPoll =
+        () -> {
+          ticker.pause(Duration.ofSeconds(5));
+          return "{'leaderId':'b','isLeader':false}";
+        };
+    daemon.answer("GET " + LEADER, 200, longPoll).answer(ASK, 200, REFUSED);
+
+    assertThat(lead("true", "--timeout=1m", option).err()).contains("Gave up");
+    assertThat(requests(ASK)).hasSize(asked);
   }
 
   @Test
