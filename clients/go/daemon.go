@@ -80,6 +80,7 @@ type daemon struct {
 	sendsEdits bool                   // which must not be repeated, because that could undo a later one
 	readToken  func() (string, error) // returns "" if there is none
 	tokenFiles []string               // where readToken looks
+	findsToken bool                   // in the default files
 	token      atomic.Pointer[string] // nil until it is read
 }
 
@@ -98,7 +99,7 @@ func daemonsOf(options Options) []*daemon {
 			d.tokenFiles, d.readToken = []string{file}, func() (string, error) { return tokenIn(file) }
 		case options.Token == "" && defaultURL.MatchString(whole) && !d.tls.hasCertificate():
 			// Another port of this host may be a tunnel, or another user's program.
-			d.tokenFiles, d.readToken = defaultTokenFiles, defaultToken
+			d.tokenFiles, d.readToken, d.findsToken = defaultTokenFiles, defaultToken, true
 		default:
 			d.readToken = func() (string, error) { return strings.TrimSpace(options.Token), nil }
 		}
@@ -110,13 +111,37 @@ func daemonsOf(options Options) []*daemon {
 // daemonAt returns a daemon that still needs its readToken.
 func daemonAt(whole string, tls tlsSource) *daemon {
 	d := &daemon{url: withoutPassword(whole), tls: tls}
-	d.http.Transport = &http.Transport{DialTLSContext: d.dialTLS, DisableCompression: true, IdleConnTimeout: 30 * time.Second}
+	d.http.Transport = &http.Transport{
+		DialContext:        d.checked((&net.Dialer{}).DialContext),
+		DialTLSContext:     d.checked(d.dialTLS),
+		DisableCompression: true,
+		IdleConnTimeout:    30 * time.Second,
+	}
 	if d.base = parseURL(whole); d.base == nil {
 		d.invalid, d.base = setupError{errors.New("invalid URL of a daemon: use http://HOST:PORT")}, &url.URL{}
 		d.url, _, _ = strings.Cut(d.url, "?") // a query may contain a token
 	}
 	d.loopback = isLoopback(d.base.Hostname())
 	return d
+}
+
+type dialer = func(ctx context.Context, network, address string) (net.Conn, error)
+
+// checked adds checkOwner, unless the program has chosen the token, or a certificate proves who the daemon is.
+func (d *daemon) checked(dial dialer) dialer {
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		connection, err := dial(ctx, network, address)
+		if err != nil || !ownersAreKnown || !d.findsToken || !d.loopback || d.base.Scheme != "http" {
+			return connection, err
+		}
+		if token, unusable := d.readToken(); token != "" || unusable != nil {
+			if err := checkOwner(ctx, connection); err != nil {
+				connection.Close()
+				return nil, err
+			}
+		}
+		return connection, nil
+	}
 }
 
 // fallback returns another daemon, which gets the token and the certificates of this one.
@@ -126,6 +151,7 @@ func (d *daemon) fallback(given string) (*daemon, error) {
 		return nil, errors.New("it lacks https, which the own daemon has")
 	}
 	other.standsIn, other.readToken, other.tokenFiles, other.base.User = true, d.readToken, d.tokenFiles, d.base.User
+	other.findsToken = d.findsToken
 	other.http.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return other, other.invalid
 }

@@ -68,8 +68,8 @@ func (d *daemon) dialTLS(ctx context.Context, network, address string) (net.Conn
 	if d.base.Scheme == "http" && d.loopback && isLoopback(host) && config.RootCAs == nil && config.ServerName == "" {
 		config.InsecureSkipVerify = true
 	}
-	dialer := tls.Dialer{Config: tlsFor(host, config)}
-	return dialer.DialContext(ctx, network, address)
+	secure := tls.Dialer{Config: tlsFor(host, config)}
+	return secure.DialContext(ctx, network, address)
 }
 
 // tlsFor leaves out the comparison of names on loopback: a daemon's certificate may name only the address that other hosts use.

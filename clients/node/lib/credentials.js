@@ -67,6 +67,11 @@ class Credentials {
     return this.#namedFile ?? (this.#usesDefaultFiles ? DEFAULT_TOKEN_FILES.find(isReadable) : undefined);
   }
 
+  /** Whether the token is one that the library has found by itself. */
+  get isFound() {
+    return !this.#given && !this.#namedFile;
+  }
+
   /** @param {boolean} [wasRefused] then a changed file counts at once */
   token(wasRefused) {
     const file = this.tokenFile();

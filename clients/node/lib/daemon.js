@@ -4,6 +4,7 @@ const http = require('node:http');
 const https = require('node:https');
 const { Credentials } = require('./credentials');
 const { RequestError, describe } = require('./errors');
+const { endChecked } = require('./owner');
 const { parseUrl } = require('./url');
 
 const TIMEOUT = 8000; // without a leader, a daemon answers after about 4 s
@@ -70,7 +71,9 @@ class Daemon {
       rejectUnauthorized: this.url.isSecure || Boolean(certificates?.ca),
     };
     const { isSecure, url, credentials } = this;
-    return { options, body: body && JSON.stringify(body), isSecure, isLoopback: url.isLoopback, token, tokenFile: credentials.tokenFile() };
+    // With https in the URL, the certificate proves who the daemon is.
+    const checksOwner = Boolean(token) && credentials.isFound && url.isLoopback && !url.isSecure && process.platform === 'linux';
+    return { options, body: body && JSON.stringify(body), isSecure, isLoopback: url.isLoopback, checksOwner, token, tokenFile: credentials.tokenFile() };
   }
 
   /**
@@ -108,7 +111,8 @@ class Daemon {
    * @param {Request} request
    * @returns {Promise<http.IncomingMessage>}
    */
-  #send({ options, body, isSecure }, { signal, timeout = TIMEOUT }) {
+  #send(prepared, { signal, timeout = TIMEOUT }) {
+    const { options, isSecure } = prepared;
     return new Promise((resolve, reject) => {
       const sent = isSecure ? https.request({ ...options, agent: this.#secure }) : http.request({ ...options, agent: this.#plain });
       let isAnswered = false;
@@ -131,7 +135,7 @@ class Daemon {
       });
       signal?.addEventListener('abort', abort);
       if (signal?.aborted) abort();
-      else sent.end(body);
+      else endChecked(sent, prepared);
     });
   }
 

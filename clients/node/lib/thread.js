@@ -2,17 +2,20 @@
 // Requests that can't rely on the event loop: the renewals of runs, and the last ones at process.exit().
 const { Worker } = require('node:worker_threads');
 const { describe } = require('./errors');
+const { END_CHECKED } = require('./owner');
 
 // A text, because bundlers leave a second file behind, and rewrite functions.
 const SOURCE = `
 const { parentPort, workerData } = require('node:worker_threads');
 const runs = new Map();
+const endChecked = ${END_CHECKED};
 
-const send = ({ options, body, isSecure, isLoopback }) => new Promise((resolve, reject) => {
+const send = ({ options, body, isSecure, isLoopback, checksOwner }) => new Promise((resolve, reject) => {
   const anyName = isLoopback && { checkServerIdentity() {} };
   const sent = require(isSecure ? 'node:https' : 'node:http').request({ ...options, ...anyName, agent: false, timeout: 5000 });
   sent.on('response', answer => answer.setEncoding('utf8').take(16).toArray().then(parts => resolve([answer.statusCode, parts.join('')]), reject));
-  sent.on('timeout', () => sent.destroy(new Error('no answer'))).on('error', reject).end(body);
+  sent.on('timeout', () => sent.destroy(new Error('no answer'))).on('error', reject);
+  endChecked(sent, { body, checksOwner });
 });
 
 async function renew(request) {

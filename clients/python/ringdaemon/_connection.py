@@ -16,6 +16,7 @@ from typing import Any
 from ._daemon import _Daemon
 from ._errors import _describe
 from ._forks import _after_forks, _Process
+from ._owner import _check_owner
 from ._passwords import _masked
 
 _MAX_REOPENINGS = 3  # of a socket during whose opening the process has forked
@@ -45,6 +46,7 @@ class _Connection:
         self._http = http.client.HTTPConnection(daemon.host, daemon.port)
         self._socket: socket.socket | None = None  # http.client forgets it while it reads a response without a length
         self._response: http.client.HTTPResponse | None = None
+        self._checked: socket.socket | None = None  # the last socket whose server may get the token
         self.aborted = False
         self.secured = False  # whether the last socket has used TLS
         _after_forks(self._after_fork)
@@ -72,6 +74,9 @@ class _Connection:
                 if not self._http.sock:
                     self._connect(secured, step_timeout)
                 current = self._http.sock
+                if token and current is not self._checked and daemon.must_check_owner():
+                    _check_owner(current, step_timeout())
+                    self._checked = current
                 current.settimeout(step_timeout())
                 self._http.request(method, daemon.path + path, body, headers)
                 response = self._response = self._http.getresponse()

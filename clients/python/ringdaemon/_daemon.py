@@ -8,6 +8,7 @@ import ipaddress
 import os
 import re
 import ssl
+import sys
 import time
 import urllib.parse
 from collections.abc import Iterator
@@ -71,6 +72,10 @@ class _Daemon:
         if not self._token_file and not self._cert_file and self._is_default:
             return next((one for one in _DEFAULT_TOKEN_FILES if os.access(one, os.R_OK)), None)
         return self._token_file
+
+    def must_check_owner(self) -> bool:
+        """Whether it has found its token by itself, and no certificate proves who the daemon on this host is."""
+        return not self._given_token and not self._token_file and self.loopback and not self.https and sys.platform == "linux"
 
     def current_token(self) -> str:
         """Changes to a new token before the old one is refused. A file that is unusable leaves the last one in use."""

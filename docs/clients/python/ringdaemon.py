@@ -42,6 +42,7 @@ import re
 import signal
 import socket
 import ssl
+import struct
 import sys
 import threading
 import time
@@ -805,6 +806,10 @@ class _Daemon:
             return next((one for one in _DEFAULT_TOKEN_FILES if os.access(one, os.R_OK)), None)
         return self._token_file
 
+    def must_check_owner(self) -> bool:
+        """Whether it has found its token by itself, and no certificate proves who the daemon on this host is."""
+        return not self._given_token and not self._token_file and self.loopback and not self.https and sys.platform == "linux"
+
     def current_token(self) -> str:
         """Changes to a new token before the old one is refused. A file that is unusable leaves the last one in use."""
         file = self._find_token_file()
@@ -885,6 +890,58 @@ def _naming(file: str) -> Iterator[None]:
         raise type(error)(error.errno, f"can't use {file}: {error.strerror}") from None
 
 
+# ---- Keeps a token that the library has found by itself from other users' programs, which can listen on the port of a stopped daemon.
+
+_ACCOUNTS_FILE = "/etc/ring-daemon/http.auth"
+_USER_OF_IMAGE = 65532
+_NOT_ACCEPTED = -1
+
+
+def _check_owner(connected: socket.socket, timeout: float) -> None:
+    """Raises OSError unless the server runs as a user that may run the daemon. Linux shows the user once the server has accepted."""
+    deadline, pause = time.monotonic() + timeout, 0.001
+    while (user := _user_of_peer(connected)) == _NOT_ACCEPTED:
+        if time.monotonic() > deadline:
+            raise socket.timeout("timed out")
+        time.sleep(pause)
+        pause = min(2 * pause, 0.1)
+    if user not in _users_of_daemons():
+        program = "whose user Linux doesn't show" if user is None else f"of the user {user}"
+        raise OSError(
+            f"the port belongs to a program {program}, so it doesn't get this host's token. "
+            "Stop that program. If it is your daemon, name the token's file in RING_DAEMON_TOKEN_FILE"
+        )
+
+
+def _users_of_daemons() -> set[int]:
+    users = {0, os.geteuid(), _USER_OF_IMAGE}
+    with contextlib.suppress(OSError):
+        users.add(os.stat(_ACCOUNTS_FILE).st_uid)
+    with contextlib.suppress(OSError), open("/etc/passwd", errors="replace") as rows:
+        users.update(int(row.split(":")[2]) for row in rows if row.startswith("ring-daemon:"))
+    return users
+
+
+def _user_of_peer(connected: socket.socket) -> int | None:
+    """None unless the peer's end is open, because Linux shows a closed one as root's. A table that changes can skip a row, so it looks twice."""
+    for table in ("tcp6", "tcp") * 2:
+        ends = " ".join(_as_in_table(end, table == "tcp6") for end in (connected.getpeername(), connected.getsockname()))
+        with contextlib.suppress(OSError), open(f"/proc/self/net/{table}") as rows:
+            for row in rows:
+                if f": {ends} 01 " in row or f": {ends} 03 " in row:  # established, or half open
+                    _, _, _, _, _, _, _, user, _, inode, *_ = row.split()
+                    return _NOT_ACCEPTED if inode == "0" else int(user)
+    return None
+
+
+def _as_in_table(end: tuple[str, int], is_six: bool) -> str:
+    """Linux prints an address as words of 32 bits, each in the order of the processor."""
+    packed = ipaddress.ip_address(end[0]).packed
+    if is_six and len(packed) == 4:
+        packed = bytes(10) + b"\xff\xff" + packed
+    return "".join(f"{word:08X}" for (word,) in struct.iter_unpack("=I", packed)) + f":{end[1]:04X}"
+
+
 # ---- HTTP requests to a daemon.
 
 _MAX_REOPENINGS = 3  # of a socket during whose opening the process has forked
@@ -914,6 +971,7 @@ class _Connection:
         self._http = http.client.HTTPConnection(daemon.host, daemon.port)
         self._socket: socket.socket | None = None  # http.client forgets it while it reads a response without a length
         self._response: http.client.HTTPResponse | None = None
+        self._checked: socket.socket | None = None  # the last socket whose server may get the token
         self.aborted = False
         self.secured = False  # whether the last socket has used TLS
         _after_forks(self._after_fork)
@@ -941,6 +999,9 @@ class _Connection:
                 if not self._http.sock:
                     self._connect(secured, step_timeout)
                 current = self._http.sock
+                if token and current is not self._checked and daemon.must_check_owner():
+                    _check_owner(current, step_timeout())
+                    self._checked = current
                 current.settimeout(step_timeout())
                 self._http.request(method, daemon.path + path, body, headers)
                 response = self._response = self._http.getresponse()

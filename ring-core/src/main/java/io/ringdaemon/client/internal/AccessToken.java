@@ -63,6 +63,13 @@ public final class AccessToken {
     return byDefault;
   }
 
+  /**
+   * One of the default files, which are all in one folder; empty if the user has chosen a token.
+   */
+  Optional<Path> defaultFile() {
+    return byDefault ? Optional.of(files.get(0)) : Optional.empty();
+  }
+
   /** Empty if the token is fixed, or no file can be read. */
   public Optional<Path> file() {
     return firstReadable(files);

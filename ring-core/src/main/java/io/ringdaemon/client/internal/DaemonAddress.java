@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -53,6 +54,16 @@ public final class DaemonAddress {
 
   public AccessToken token() {
     return token;
+  }
+
+  /**
+   * The file of a token that the client has found by itself, unless a certificate proves who the
+   * daemon is. That of a daemon which has only demanded TLS may go unchecked.
+   */
+  Optional<Path> tokenToProtect() {
+    return SocketOwners.ARE_KNOWN && url.isLocal() && !url.secured()
+        ? token.defaultFile()
+        : Optional.empty();
   }
 
   /** Uses TLS from now on, if the daemon is on this host; returns whether it is. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,6 +42,7 @@ public final class DaemonConnection {
   private int end;
   private int room; // bytes that the lines being read may still have
   private boolean reusable;
+  private boolean isOwnerChecked;
 
   DaemonConnection(Socket unconnected) {
     this.plain = unconnected;
@@ -50,6 +52,14 @@ public final class DaemonConnection {
   void connect(DaemonAddress daemon, Duration connectTimeout, Duration readTimeout)
       throws IOException {
     socket = daemon.connect(plain, connectTimeout, readTimeout);
+  }
+
+  /** Fails unless the server may get the token of that file. It is asked only once. */
+  void checkOwner(Path tokenFile, Duration timeout) throws IOException {
+    if (!isOwnerChecked) {
+      DaemonOwner.check(plain, tokenFile, timeout);
+      isOwnerChecked = true;
+    }
   }
 
   boolean isEncrypted() {

@@ -7,6 +7,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -166,6 +167,10 @@ public final class DaemonTransport implements DaemonCaller, StandIns {
     try {
       if (used == null) {
         connection.connect(daemon, call.connectTimeout, call.timeout);
+      }
+      Optional<Path> tokenFile = daemon.tokenToProtect();
+      if (!authorization.isEmpty() && tokenFile.isPresent()) {
+        connection.checkOwner(tokenFile.get(), call.timeout);
       }
       Head head = exchange(connection, request, call.timeout);
       if (!head.headers().containsKey(HEADER)) {

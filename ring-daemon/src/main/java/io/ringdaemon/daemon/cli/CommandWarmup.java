@@ -1,5 +1,13 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.client.internal.DaemonOwner;
+import io.ringdaemon.client.internal.SocketOwners;
+import io.ringdaemon.daemon.console.Credential;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -25,13 +33,28 @@ public final class CommandWarmup {
   private CommandWarmup() {}
 
   /** The daemon and the token come from the environment. */
-  public static void main(String[] args) {
+  public static void main(String[] args) throws IOException {
     Warmup.limitTime();
     for (String line : LINES) {
       Main.execute(line.split(" "));
     }
+    checkOwner();
     // The daemon has no TLS, but a handshake begins.
     Main.execute("rings", "--url=" + System.getenv("RING_DAEMON_URL").replace("http:", "https:"));
     Main.main(new String[] {"leader"});
+  }
+
+  /** Commands do this only for a token that they have found by themselves. */
+  private static void checkOwner() throws IOException {
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        var client = new Socket(server.getInetAddress(), server.getLocalPort());
+        var accepted = server.accept()) {
+      if (SocketOwners.ARE_KNOWN && accepted.isConnected()) {
+        DaemonOwner.check(
+            client, Credential.DIRECTORY.resolve(Credential.WORKER_FILE), Duration.ZERO);
+      }
+    } catch (DaemonOwner.StrangerException withoutProc) {
+      // its classes are loaded nevertheless
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.console;
 
 import io.ringdaemon.client.internal.DaemonConnection;
+import io.ringdaemon.client.internal.DaemonOwner;
 import io.ringdaemon.client.internal.DaemonTransport;
 import io.ringdaemon.client.internal.DaemonTransport.ForeignServerException;
 import io.ringdaemon.client.internal.DaemonTransport.UnansweredException;
@@ -38,6 +39,9 @@ record DaemonErrors(DaemonUrl url) {
       return failure(
           "The connection to %s ended without an answer. The change may have been made: check before you repeat it."
               .formatted(url));
+    }
+    if (failure instanceof DaemonOwner.StrangerException) {
+      return unreachable(failure.getMessage() + ".");
     }
     if (failure instanceof UnknownHostException) {
       return unreachable("unknown host. Check --url.");

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.local;
 
+import io.ringdaemon.client.internal.SocketOwners;
 import io.ringdaemon.text.Printable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +39,7 @@ public final class PortOwner {
                     .orElseGet(
                         () ->
                             "a program of the user %s; \"sudo ss -tulpn sport = :%d\" names it"
-                                .formatted(user(row[USER]), port)))
+                                .formatted(SocketOwners.nameOf(Long.parseLong(row[USER])), port)))
         .map(owner -> "Port " + port + " is used by " + Printable.text(owner));
   }
 
@@ -68,15 +69,6 @@ public final class PortOwner {
     } catch (IOException closedMeanwhile) {
       return false;
     }
-  }
-
-  private static String user(String id) {
-    return lines(Path.of("/etc/passwd"))
-        .map(line -> line.split(":", -1))
-        .filter(row -> row.length > 2 && row[2].equals(id))
-        .map(row -> row[0])
-        .findFirst()
-        .orElse(id);
   }
 
   private static Stream<String> lines(Path file) {
