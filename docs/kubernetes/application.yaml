@@ -38,6 +38,9 @@ spec:
             - name: RING_DAEMON_URL
               valueFrom:
                 secretKeyRef: {name: ring-daemon-client, key: url}
+            - name: RING_DAEMON_CA_FILE
+              valueFrom:
+                secretKeyRef: {name: ring-daemon-client, key: caFile, optional: true} # missing without the chart's certificate
             - {name: RING_DAEMON_TOKEN_FILE, value: /etc/ring-daemon/secret/worker.token}
             - {name: RING_DAEMON_WAIT, value: 5m} # on a new node, this pod may start before the daemon
           ports:

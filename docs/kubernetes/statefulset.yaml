@@ -10,6 +10,9 @@ data:
     server:
       http_listen_address: 0.0.0.0
       auth_file: /etc/ring-daemon/secret/http.auth
+      tls_cert_path: /etc/ring-daemon/secret/http.pem
+      tls_key_path: /etc/ring-daemon/secret/http-key.pem
+      http_beside_https: true # for probes, and for commands in the pod
     memberlist:
       bind_addr: 0.0.0.0
       join_members: ["ring-daemon-peers:7946"]
@@ -32,7 +35,7 @@ spec:
   ports:
     - {name: gossip, port: 7946}
 ---
-# Applications reach a daemon that is ready at http://ring-daemon:7980.
+# Applications reach a daemon that is ready at https://ring-daemon:7980.
 apiVersion: v1
 kind: Service
 metadata:

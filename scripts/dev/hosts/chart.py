@@ -141,6 +141,7 @@ chart_values.check_recommended_options()
 chart_values.check_refusals()
 chart_values.check_limited_namespaces()
 chart_values.check_upgrades()
+chart_values.check_certificate()
 
 values = f"grace={GRACE}s,applicationNamespaces={{shop}}"
 values += f",config.pools.min_lease={GRACE}s"  # no fallback helps while all pods are away

@@ -76,12 +76,40 @@ def text_in(secret: Object, key: str) -> str:
     return base64.b64decode(secret["data"][key]).decode()
 
 
-def check_limited_namespaces() -> None:
+def chart_with_secrets_in_files(name: str) -> Path:
     """Without a cluster "lookup" finds nothing, so a copy of the chart reads the installed secrets from files."""
-    chart = Path(shutil.copytree(CHART, FOLDER / "limited-chart"))
-    template = chart / "templates/secrets.yaml"
-    lookup = r'lookup "v1" "Secret" (\S+) (\$name|\(print [^)]*\))'
-    template.write_text(re.sub(lookup, r'$.Files.Get (print \1 "." \2) | default "{}" | fromJson', template.read_text()))
+    chart = Path(shutil.copytree(CHART, FOLDER / name))
+    lookup = r'lookup "v1" "Secret" (\S+) (\$name|\((?:[^()]|\([^()]*\))*\))'
+    for template in chart / "templates/secrets.yaml", chart / "templates/_names.tpl":
+        template.write_text(re.sub(lookup, r'$.Files.Get (print \1 "." \2) | default "{}" | fromJson', template.read_text()))
+    return chart
+
+
+def check_certificate() -> None:
+    def deploy(chart: Path, values: str, *more: str) -> tuple[str, str]:
+        """Returns the applications' CA, and the scheme of the daemons' probes and of the applications' URL."""
+        objects = parse(helm(values, *more, chart=chart).stdout)
+        schemes = {daemon_set(objects)["spec"]["template"]["spec"]["containers"][0]["readinessProbe"]["httpGet"]["scheme"].lower()}
+        ca = ""
+        for secret in (it for it in objects if it["kind"] == "Secret"):
+            (chart / "{namespace}.{name}".format(**secret["metadata"])).write_text(json.dumps(secret))
+            if secret["metadata"]["name"] == "ring-daemon-client":
+                schemes.add(text_in(secret, "url").split(":")[0])
+                ca = secret["data"].get("ca.crt", "")
+        return ca, " ".join(schemes)
+
+    new, old = chart_with_secrets_in_files("new-chart"), chart_with_secrets_in_files("old-chart")
+    ca, scheme = deploy(new, "grace=60s")
+    check(bool(ca) and scheme == "https", "a new installation has TLS")
+    check(deploy(new, "grace=60s", "--is-upgrade") == (ca, "https"), "an upgrade keeps its certificate")
+    check(deploy(old, "existingSecret=own") == ("", "http"), "an existingSecret gets no certificate")
+    check(deploy(old, "config.server.tls_cert_path=") == ("", "http"), "TLS can be left out")
+    check(deploy(old, "grace=60s", "--is-upgrade") == ("", "http"), "an upgrade doesn't turn TLS on")
+    check(deploy(old, "grace=60s") == ("", "http"), "nor does an installation that finds the secret of an earlier one")
+
+
+def check_limited_namespaces() -> None:
+    chart = chart_with_secrets_in_files("limited-chart")
 
     def upgrade(values: str) -> tuple[str, list[str]]:
         """Returns the hash of the token in the namespace shop, and each version of the accounts that the daemons get."""

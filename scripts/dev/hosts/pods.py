@@ -4,6 +4,7 @@ import base64
 import http.client
 import json
 import re
+import ssl
 import subprocess
 from collections import deque
 from pathlib import Path
@@ -94,7 +95,7 @@ class Pod:
             for file, text in self.volume_files(volume).items():
                 (self.volume_folder(volume["name"]) / file).touch(0o600)
                 (self.volume_folder(volume["name"]) / file).write_text(relocate(text) if "downwardAPI" in volume else text)
-        variables = {it["name"]: relocate(it["value"]) if "value" in it else self.look_up(it["valueFrom"]) for it in self.container["env"]}
+        variables = {it["name"]: relocate(it["value"] if "value" in it else self.look_up(it["valueFrom"])) for it in self.container["env"]}
         arguments = [re.sub(r"\$\((\w+)\)", lambda found: variables[found[1]], relocate(it)) for it in self.container.get("args", [])]
         (self.folder / "hosts").write_text(self.cluster.hosts_file(self.namespace) + f"{self.ip} {self.name}\n")
         enter = f'mount --bind {self.folder}/hosts /etc/hosts; echo {self.name} > /proc/sys/kernel/hostname; exec env "$@"'
@@ -155,7 +156,12 @@ class Pod:
 
     def get(self, path: str) -> str | None:
         """The body, if the status is 200."""
-        connection = http.client.HTTPConnection(self.ip, self.container["ports"][0]["containerPort"], timeout=5)
+        port = self.container["ports"][0]["containerPort"]
+        connection = http.client.HTTPConnection(self.ip, port, timeout=5)
+        if self.container["readinessProbe"]["httpGet"].get("scheme") == "HTTPS":
+            as_kubelet = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            as_kubelet.check_hostname, as_kubelet.verify_mode = False, ssl.CERT_NONE
+            connection = http.client.HTTPSConnection(self.ip, port, timeout=5, context=as_kubelet)
         try:
             connection.request("GET", path)
             answer = connection.getresponse()

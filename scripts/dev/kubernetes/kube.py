@@ -5,6 +5,7 @@ import http.client
 import json
 import math
 import os
+import ssl
 import subprocess
 import threading
 import time
@@ -110,7 +111,9 @@ class Pod:
 
     def ask(self, path: str, token: str = "") -> tuple[int, str]:
         """The status and the body of a daemon's answer; 0 if there is none."""
-        connection = http.client.HTTPConnection(self.ip, 7980, timeout=15)
+        as_kubelet = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        as_kubelet.check_hostname, as_kubelet.verify_mode = False, ssl.CERT_NONE
+        connection = http.client.HTTPSConnection(self.ip, 7980, timeout=15, context=as_kubelet)
         try:
             connection.request("GET", path, headers={"Authorization": "Bearer " + token} if token else {})
             answer = connection.getresponse()

@@ -9,6 +9,12 @@ restart_grace: {{ .Values.grace }}
 server:
   http_listen_address: 0.0.0.0
   auth_file: /etc/ring-daemon/secret/http.auth
+  {{- if include "ring-daemon.hasOwnCertificate" . }}
+  tls_cert_path: /etc/ring-daemon/secret/tls.crt
+  tls_key_path: /etc/ring-daemon/secret/tls.key
+  # Browsers through "kubectl port-forward" and Prometheus then need no certificate, but could read without a token.
+  http_beside_https: {{ has "reader anonymous" .Values.accounts }}
+  {{- end }}
   {{- if not $etcd }}
   ready_needs_voter: true
   {{- end }}

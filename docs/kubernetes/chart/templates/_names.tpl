@@ -62,8 +62,20 @@ matchExpressions:
 {{- end }}
 {{- end }}
 
+{{/*
+"true" if the chart's secret has the daemons' certificate. It gets one only when it is first created, because applications that
+use http wouldn't follow. A secret that was deleted gets one again if the applications have had its CA.
+*/}}
+{{- define "ring-daemon.hasOwnCertificate" -}}
+{{- if not (or .Values.existingSecret (hasKey (.Values.config.server | default dict) "tls_cert_path")) }}
+{{- $own := (lookup "v1" "Secret" .Release.Namespace (include "ring-daemon.secretName" .)).data | default dict }}
+{{- $client := (lookup "v1" "Secret" .Release.Namespace (print (include "ring-daemon.name" .) "-client")).data | default dict }}
+{{- if or (hasKey $own "tls.crt") (and (not $own) (or .Release.IsInstall (hasKey $client "ca.crt"))) }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{- define "ring-daemon.scheme" -}}
-{{ empty (.Values.config.server | default dict).tls_cert_path | ternary "http" "https" }}
+{{ or (.Values.config.server | default dict).tls_cert_path (include "ring-daemon.hasOwnCertificate" .) | empty | ternary "http" "https" }}
 {{- end }}
 
 {{- define "ring-daemon.url" -}}

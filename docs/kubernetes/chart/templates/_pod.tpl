@@ -100,6 +100,9 @@ spec:
             fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
         - {name: RING_DAEMON_SIGTERM, value: restart} # the next pod keeps the keys
         - {name: RING_DAEMON_TOKEN_FILE, value: /etc/ring-daemon/secret/operator.token} # for kubectl exec
+        {{- if include "ring-daemon.hasOwnCertificate" . }}
+        - {name: RING_DAEMON_CA_FILE, value: /etc/ring-daemon/secret/ca.crt}
+        {{- end }}
         {{- with .Values.env }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

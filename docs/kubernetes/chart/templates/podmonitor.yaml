@@ -2,6 +2,10 @@
 {{- /* The alerts expect a job that begins with "ring-daemon", and one job for each cluster. */}}
 {{- $job := dict "action" "replace" "targetLabel" "job" "replacement" (printf "ring-daemon/%s/%s" .Release.Namespace .Release.Name) }}
 {{- $endpoint := merge (deepCopy (.Values.podMonitor.endpoint | default dict)) (dict "port" "http" "scheme" (include "ring-daemon.scheme" .)) }}
+{{- if include "ring-daemon.hasOwnCertificate" . }}
+{{- $ca := dict "secret" (dict "name" (print (include "ring-daemon.name" .) "-client") "key" "ca.crt") }}
+{{- $endpoint = merge $endpoint (dict "tlsConfig" (dict "ca" $ca "serverName" (include "ring-daemon.name" .))) }}
+{{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:

@@ -37,6 +37,17 @@ The secrets are hooks, because a rollback would restore the keys and tokens in a
 {{- range list "gossip.keys" "operator.token" "worker.token" }}
 {{- $_ := set $files . (get $files . | default (randBytes 32 | b64enc)) }}
 {{- end }}
+{{- if and (include "ring-daemon.hasOwnCertificate" .) (not (hasKey $files "tls.crt")) }}
+{{- $names := list "localhost" }}
+{{- range $service := list $release (print $release "-any") }}
+{{- $local := print $service "." $.Release.Namespace }}
+{{- $names = concat $names (list $service $local (print $local ".svc") (print $local ".svc.cluster.local")) }}
+{{- end }}
+{{- /* Nothing renews them, so they last 100 years. The CA's key is discarded. */}}
+{{- $ca := genCA (print $release "-ca") 36500 }}
+{{- $certificate := genSignedCert $release (list "127.0.0.1") $names 36500 $ca }}
+{{- $files = merge (dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $certificate.Cert) "tls.key" (b64enc $certificate.Key)) $files }}
+{{- end }}
 {{- $accounts := list }}
 {{- range list "operator" "worker" }}
 {{- $accounts = append $accounts (printf "%s token %s sha256:%s" . . (get $files (print . ".token") | b64dec | trim | sha256sum)) }}
@@ -108,6 +119,9 @@ The secrets are hooks, because a rollback would restore the keys and tokens in a
 {{- if $token }}
 {{- range $namespace, $new := $tokens }}
 {{- $data := dict "url" (include "ring-daemon.url" $ | b64enc) "worker.token" $new }}
+{{- if include "ring-daemon.hasOwnCertificate" $ }}
+{{- $data = merge $data (dict "ca.crt" (get $files "ca.crt") "caFile" (b64enc "/etc/ring-daemon/secret/ca.crt")) }}
+{{- end }}
 {{- include "ring-daemon.secret" (dict "chart" $ "namespace" $namespace "name" (print $release "-client") "weight" 5 "data" $data) }}
 {{- end }}
 {{- end }}

@@ -1,6 +1,7 @@
 package io.ringdaemon.internal;
 
 import java.io.ByteArrayInputStream;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -11,6 +12,7 @@ import java.security.spec.KeySpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -18,8 +20,8 @@ import java.util.regex.Pattern;
 
 /**
  * Reads certificates and private keys in PEM (RFC 7468). Errors name the line. Text outside of
- * blocks is ignored. Keys must be PKCS #8 and not encrypted; RSA, EC and Ed25519. Netty reads PEM
- * too, but its errors name no line.
+ * blocks is ignored. Keys must not be encrypted: PKCS #8 with RSA, EC or Ed25519, or PKCS #1. Netty
+ * reads PEM too, but its errors name no line.
  */
 public final class Pem {
   private static final String BEGIN = "-----BEGIN ";
@@ -100,6 +102,13 @@ public final class Pem {
                     new InvalidException(
                         file, block.line, "not a private key of RSA, EC or Ed25519"));
       }
+      Optional<PrivateKey> rsa =
+          block.label.equals("RSA " + KEY) && !block.base64.contains("ENCRYPTED")
+              ? key(asPkcs8(decoded(block)))
+              : Optional.empty();
+      if (rsa.isPresent()) {
+        return rsa.get();
+      }
       if (block.label.equals("ENCRYPTED " + KEY)) {
         throw new InvalidException(
             file,
@@ -114,6 +123,20 @@ public final class Pem {
       }
     }
     throw new InvalidException(file, "holds no private key (" + BEGIN + KEY + DASHES + ")");
+  }
+
+  /** Helm writes a key of RSA only as PKCS #1. PKCS #8 adds a version and the algorithm's name. */
+  private static byte[] asPkcs8(byte[] pkcs1) {
+    byte[] versionAndRsa = HexFormat.of().parseHex("020100300d06092a864886f70d0101010500");
+    int length = versionAndRsa.length + 4 + pkcs1.length;
+    return ByteBuffer.allocate(4 + length)
+        .putShort((short) 0x3082) // a sequence, with a length of two bytes
+        .putShort((short) length)
+        .put(versionAndRsa)
+        .putShort((short) 0x0482) // a string of bytes, with such a length
+        .putShort((short) pkcs1.length)
+        .put(pkcs1)
+        .array();
   }
 
   private X509Certificate certificate(Block block) throws InvalidException {
