@@ -50,4 +50,11 @@ public record LockedKey(
     }
     return hash;
   }
+
+  /** Without the value, because readers see this text on the page of gossip. */
+  @Override
+  public String toString() {
+    return "LockedKey[value=%d bytes, flags=%d, session=%s, lockIndex=%d, createIndex=%d, delayedUntil=%d]"
+        .formatted(value.size(), flags, session, lockIndex, createIndex, delayedUntil);
+  }
 }

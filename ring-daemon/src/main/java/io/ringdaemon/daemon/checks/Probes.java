@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.checks;
 
 import io.ringdaemon.daemon.config.CheckConfig;
 import io.ringdaemon.daemon.config.HostPort;
+import io.ringdaemon.daemon.config.Redaction;
 import io.ringdaemon.daemon.local.RealThreads;
 import io.ringdaemon.daemon.process.BoundedRun;
 import io.ringdaemon.daemon.process.HttpCall;
@@ -17,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /** Health checks by HTTP, TCP and command. */
 public final class Probes {
+  private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final int MAX_LENGTH = 120;
 
   private Probes() {}
@@ -59,9 +62,26 @@ public final class Probes {
         });
   }
 
+  /**
+   * Readers see a result, so what the command prints goes only to the log, when it begins to fail.
+   */
   private static Probe exec(List<String> command, Map<String, String> environment) {
+    AtomicInteger lastCode = new AtomicInteger();
     return onOwnThread(
-        "exec", limit -> shorten(BoundedRun.run(command, environment, limit).failure(limit)));
+        "exec",
+        limit -> {
+          BoundedRun.Ended ended = BoundedRun.run(command, environment, limit);
+          if (lastCode.getAndSet(ended.code()) != ended.code()
+              && ended.code() != 0
+              && !ended.output().isEmpty()) {
+            LOG.log(
+                System.Logger.Level.INFO,
+                "The check {0} has printed: {1}",
+                command.get(0),
+                shorten(Redaction.echoes(command, ended.firstLine())));
+          }
+          return shorten(ended.publicFailure(limit));
+        });
   }
 
   private static Probe onOwnThread(String kind, Function<Duration, String> work) {

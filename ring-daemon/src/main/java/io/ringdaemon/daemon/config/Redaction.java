@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.config;
 
+import io.ringdaemon.text.Passwords;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
@@ -54,32 +55,42 @@ public final class Redaction {
    * path, its query, and each part of them that looks like a token.
    */
   public static String echoes(URI url, String answer) {
-    List<String> secrets =
+    return without(
         Stream.of(url.getRawPath(), url.getPath(), url.getRawQuery(), url.getQuery())
-            .filter(text -> text != null && text.length() > 1)
+            .filter(text -> text != null && text.length() > 1),
+        answer);
+  }
+
+  /** The {@code output} of a command for the log: without its arguments, and passwords in URLs. */
+  public static String echoes(List<String> command, String output) {
+    return without(
+        command.stream()
+            .skip(1)
+            .flatMap(word -> Stream.of(word, word.substring(word.indexOf('=') + 1)))
+            .filter(word -> word.length() > 3),
+        output);
+  }
+
+  private static String without(Stream<String> texts, String answer) {
+    List<String> secrets =
+        texts
             .flatMap(
                 text ->
                     Stream.concat(
                         Stream.of(text),
-                        Stream.of(text.split("[/&=]")).filter(TOKEN.asMatchPredicate())))
+                        Stream.of(text.split("[/&=:@?;\\s'\"]")).filter(TOKEN.asMatchPredicate())))
             .sorted(Comparator.comparingInt(String::length).reversed())
             .toList();
     String shown = answer;
     for (String secret : secrets) {
       shown = shown.replace(secret, Secret.HIDDEN);
     }
-    return shown;
+    return Passwords.masked(shown);
   }
 
   /** Hides in a whole configuration, or what differs from another, all that must not be shown. */
   static void hide(ObjectNode config) {
-    for (JsonNode found : config.findValues("urls")) {
-      if (found instanceof ArrayNode list) {
-        for (int i = 0; i < list.size(); i++) {
-          list.set(i, urls(list.path(i).asString("")));
-        }
-      }
-    }
+    hideUrls(config);
     for (JsonNode ring : config.path("rings")) {
       hideAll(ring.path("leader_election").path("on_leader_start"));
       hideAll(ring.path("leader_election").path("on_leader_stop"));
@@ -92,18 +103,22 @@ public final class Redaction {
   private static void hideAll(JsonNode hooksOrChecks) {
     for (JsonNode entry : hooksOrChecks) {
       if (entry instanceof ObjectNode options) {
-        hideUrl(options, "webhook");
-        hideUrl(options, "http");
         hideArguments(options.path("command"));
         hideArguments(options.path("exec"));
       }
     }
   }
 
-  private static void hideUrl(ObjectNode options, String name) {
-    if (options.get(name) instanceof StringNode url) {
-      options.put(name, urls(url.stringValue()));
+  /** In every option, so that a new one needn't be named here. */
+  private static JsonNode hideUrls(JsonNode node) {
+    if (node instanceof ObjectNode options) {
+      options.properties().forEach(option -> option.setValue(hideUrls(option.getValue())));
+    } else if (node instanceof ArrayNode list) {
+      for (int i = 0; i < list.size(); i++) {
+        list.set(i, hideUrls(list.get(i)));
+      }
     }
+    return node.isString() ? StringNode.valueOf(urls(node.stringValue())) : node;
   }
 
   private static void hideArguments(JsonNode command) {

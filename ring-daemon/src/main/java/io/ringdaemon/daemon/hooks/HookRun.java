@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.hooks;
 
 import io.ringdaemon.daemon.config.HookConfig;
+import io.ringdaemon.daemon.config.Redaction;
 import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.daemon.process.BoundedRun;
 import io.ringdaemon.daemon.process.HttpCall;
@@ -21,6 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param clock for a Retry-After that names a date
  */
 public record HookRun(Threads threads, Poster poster, InstantSource clock) {
+  private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration MAX_PAUSE = Duration.ofMinutes(5);
   private static final int MAX_DETAIL = 300;
@@ -40,17 +42,22 @@ public record HookRun(Threads threads, Poster poster, InstantSource clock) {
     return hook.webhook().isEmpty() ? command(hook, environment) : post(hook, event);
   }
 
+  /** Readers see a result, so what the command prints goes only to the log. */
   private static Result command(HookConfig hook, Map<String, String> environment) {
     BoundedRun.Ended outcome = BoundedRun.run(hook.command(), environment, hook.timeout());
-    if (outcome.interrupted()) {
-      return new Result(Result.Kind.CUT_SHORT, firstLine(outcome.output()));
+    if (!outcome.output().isEmpty()) {
+      LOG.log(
+          System.Logger.Level.INFO,
+          "The hook {0} has printed: {1}",
+          hook.label(),
+          firstLine(Redaction.echoes(hook.command(), outcome.firstLine())));
     }
-    if (outcome.code() == 0) {
-      return new Result(Result.Kind.OK, firstLine(outcome.output()));
+    if (outcome.interrupted() || outcome.code() == 0) {
+      return new Result(outcome.interrupted() ? Result.Kind.CUT_SHORT : Result.Kind.OK, "");
     }
     return new Result(
         outcome.timedOut() ? Result.Kind.TIMEOUT : Result.Kind.FAILED,
-        firstLine(outcome.failure(hook.timeout())));
+        firstLine(outcome.publicFailure(hook.timeout())));
   }
 
   private static String firstLine(String output) {

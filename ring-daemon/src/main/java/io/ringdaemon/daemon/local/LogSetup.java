@@ -22,7 +22,9 @@ public final class LogSetup {
       List.of(
           Logger.getLogger("io.scalecube"),
           Logger.getLogger("io.etcd"), // each failed try; the store tells what matters, once
-          Logger.getLogger("io.grpc"));
+          Logger.getLogger("io.grpc"),
+          Logger.getLogger("jdk"), // its clients of HTTP would log whole URLs, with their secrets
+          Logger.getLogger("sun"));
 
   /** Who changed what is logged whatever the level. */
   private static final Logger AUDIT = Logger.getLogger("io.ringdaemon.audit");

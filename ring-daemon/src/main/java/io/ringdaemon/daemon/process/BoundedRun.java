@@ -28,12 +28,23 @@ public final class BoundedRun {
    * @param interrupted it was killed because the thread was interrupted
    */
   public record Ended(int code, String output, boolean timedOut, boolean interrupted) {
+    /**
+     * The same as {@link #failure} for everybody's eyes, so without what the command has printed.
+     */
+    public String publicFailure(Duration limit) {
+      return code > 0 ? "exit code " + code : interrupted ? "interrupted" : failure(limit);
+    }
+
+    public String firstLine() {
+      return output.lines().findFirst().orElse("");
+    }
+
     /** Why it failed, in one line; {@code limit} is the time it had. Empty if it succeeded. */
     public String failure(Duration limit) {
       if (timedOut) {
         return "did not end within %d ms".formatted(limit.toMillis());
       }
-      String line = output.lines().findFirst().orElse("");
+      String line = firstLine();
       if (code <= 0) {
         return code == 0 ? "" : line;
       }

@@ -29,6 +29,12 @@ final class KeyApi {
   /** Holders of locks keep their state in such values, so lack of memory refuses none. */
   private static final int MAX_SMALL_VALUE = 4 << 10;
 
+  /** No exception, so that it gets the index with which a reader can wait for the next holder. */
+  private static final Response HIDDEN =
+      Response.text(
+          403,
+          "Permission denied: readers see only the values of keys that are held as locks. Send a worker's token. Without accounts, join the group ring-daemon-workers.");
+
   private final LockQueries queries;
 
   KeyApi(LockQueries queries) {
@@ -72,6 +78,9 @@ final class KeyApi {
     if (entry.isEmpty()) {
       return Response.empty(404);
     }
+    if (isHidden(request, entry.get())) {
+      return HIDDEN;
+    }
     if (request.query().has("raw")) {
       byte[] value = ((LockedKey) entry.get().content()).value().toByteArray();
       return Response.of(200, "text/plain", new Body.Bytes(value))
@@ -80,12 +89,21 @@ final class KeyApi {
     return ConsulJson.response(request, 200, List.of(ConsulJson.key(entry.get(), true)));
   }
 
+  /** The value of a lock says who holds it. That of any other key may be a secret. */
+  private static boolean isHidden(Request request, LockEntry entry) {
+    LockedKey key = (LockedKey) entry.content();
+    return !request.mayWork() && key.session().isEmpty() && !key.value().isEmpty();
+  }
+
   private static Stream<LockEntry> existing(LockTable table, String prefix) {
     return table.keys(prefix).stream().filter(entry -> !entry.isTombstone());
   }
 
   private static Response tree(Request request, LockTable table, String prefix) {
     List<LockEntry> found = existing(table, prefix).toList();
+    if (found.stream().anyMatch(entry -> isHidden(request, entry))) {
+      return HIDDEN;
+    }
     return found.isEmpty()
         ? Response.empty(404)
         : ConsulJson.list(request, found, one -> ConsulJson.key(one, true));

@@ -32,6 +32,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.ringdaemon.daemon.config.Redaction;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.http.Body;
@@ -166,6 +167,11 @@ final class Receiver {
         }
       }.asAddressResolver();
     }
+  }
+
+  /** An answer of the receiver without the secrets of its URL, which errors can repeat. */
+  String withoutSecrets(String answer) {
+    return Redaction.echoes(url, answer);
   }
 
   /** Scheme, host and port. */

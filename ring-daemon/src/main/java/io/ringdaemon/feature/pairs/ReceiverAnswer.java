@@ -83,7 +83,9 @@ record ReceiverAnswer(Outcome outcome, int received, Response response, long sto
     return Response.text(
         502,
         "The receiver redirects to %s: set ha.forward_to to the address behind it.\n"
-            .formatted(Printable.text(headers.getOrDefault("location", "nowhere"))));
+            .formatted(
+                Printable.text(
+                    headers.getOrDefault("location", "nowhere").replaceFirst("\\?.*", ""))));
   }
 
   /** A receiver that knows only 1.0 reads a request of 2.0 as an empty one, and confirms that. */

@@ -62,6 +62,15 @@ final class Receivers implements AutoCloseable {
     return all.get(preferred).name();
   }
 
+  /** See {@link Receiver#withoutSecrets}. */
+  String withoutSecrets(String answer) {
+    String shown = answer;
+    for (Receiver receiver : all) {
+      shown = receiver.withoutSecrets(shown);
+    }
+    return shown;
+  }
+
   /** Fails with an {@link IOException} that says what happened at each receiver that was tried. */
   CompletableFuture<Response> post(Map<String, String> headers, byte[] body) {
     return post(headers, body, preferred, 1, "");

@@ -464,7 +464,8 @@ final class RemoteWriteProxy implements HttpHandler {
     } else {
       health.failed(
           "%s answered %d %s"
-              .formatted(receivers.name(), answer.received(), textOf(answer))
+              .formatted(
+                  receivers.name(), answer.received(), receivers.withoutSecrets(textOf(answer)))
               .strip(),
           world.nanoTime());
     }

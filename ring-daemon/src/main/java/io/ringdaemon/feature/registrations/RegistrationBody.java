@@ -7,6 +7,7 @@ import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.Registrant;
 import io.ringdaemon.model.Spread;
 import io.ringdaemon.registration.RegistrationRequest;
+import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.api.JsonBody;
 import io.ringdaemon.web.http.HttpProblem;
@@ -66,7 +67,10 @@ final class RegistrationBody {
         reader.state(),
         reader.address(defaults.host),
         reader.process(defaults.zone, now),
-        Printable.text(body.text("failing").orElse(""), MAX_TEXT, '?'),
+        Printable.text(
+            Passwords.masked(Printable.text(body.text("failing").orElse(""), 2_000, '?')),
+            MAX_TEXT,
+            '?'),
         body.duration("ttl", MIN_TTL, MAX_TTL).orElse(DEFAULT_TTL),
         body.text("process").map(RegistrationBody::sharedAs).orElse(""));
   }
