@@ -60,6 +60,7 @@ class ListsIT {
           .startsWith("1 ")
           .contains("Remove 3 of its 3 items?", "Nothing has changed");
 
+      Files.writeString(folder.resolve("b.csv"), "an earlier export, which every user can read");
       String exported = run("LC_ALL=C " + POOL + "--export=b.csv");
       String condition = exported.replaceFirst("(?s).*(--if-match=\\w+).*", "$1");
       assertThat(Files.getPosixFilePermissions(folder.resolve("b.csv")))

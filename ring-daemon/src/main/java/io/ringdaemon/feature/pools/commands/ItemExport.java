@@ -28,7 +28,7 @@ import tools.jackson.databind.JsonNode;
 final class ItemExport {
   private ItemExport() {}
 
-  /** In UTF-8, whatever the locale is. Only its owner can read a new file. */
+  /** In UTF-8, whatever the locale is. Only its owner can read the file. */
   static void write(String export, String file) {
     byte[] bytes = export.getBytes(StandardCharsets.UTF_8);
     try {
@@ -37,10 +37,11 @@ final class ItemExport {
         return;
       }
       Path path = Path.of(file);
+      var ownerOnly = PosixFilePermissions.fromString("rw-------");
       if (Files.notExists(path)) {
-        Files.createFile(
-            path,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(path, PosixFilePermissions.asFileAttribute(ownerOnly));
+      } else if (Files.isRegularFile(path)) {
+        Files.setPosixFilePermissions(path, ownerOnly);
       }
       Files.write(path, bytes);
     } catch (IOException | InvalidPathException e) {

@@ -43,7 +43,13 @@ public final class SecretFile {
   /** Whether every user of this host may read {@code file}; false if that is unknown. */
   public static boolean isPublic(Path file) {
     try {
-      return Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
+      Path real = file.toRealPath();
+      for (Path folder = real.getParent(); folder != null; folder = folder.getParent()) {
+        if (!Files.getPosixFilePermissions(folder).contains(PosixFilePermission.OTHERS_EXECUTE)) {
+          return false;
+        }
+      }
+      return Files.getPosixFilePermissions(real).contains(PosixFilePermission.OTHERS_READ);
     } catch (IOException | UnsupportedOperationException unknown) {
       return false;
     }
