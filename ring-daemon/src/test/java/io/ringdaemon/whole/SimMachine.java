@@ -7,6 +7,7 @@ import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.MemberlistConfig;
 import io.ringdaemon.daemon.config.ServerConfig;
 import io.ringdaemon.daemon.hooks.Poster;
+import io.ringdaemon.daemon.local.PeerUsers;
 import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.daemon.runtime.Machine;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
@@ -171,6 +172,11 @@ final class SimMachine implements Machine {
           routes = Optional.empty();
           return CompletableFuture.completedFuture(null);
         });
+  }
+
+  @Override
+  public Optional<PeerUsers> peerUsers() {
+    return Optional.empty();
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.ringdaemon.web.http.Router;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -45,7 +46,7 @@ public final class Site {
             service,
             metrics,
             CsrfGuard.anyHost(),
-            new Gate(() -> accounts, metrics, PlainHttp.TIMERS),
+            new Gate(() -> accounts, Optional.empty(), metrics, PlainHttp.TIMERS),
             PlainHttp.TIMERS);
   }
 

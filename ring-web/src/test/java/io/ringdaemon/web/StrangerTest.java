@@ -12,6 +12,7 @@ import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Router;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,7 @@ final class StrangerTest {
           service,
           metrics,
           CsrfGuard.onlyHosts(Set.of("known")),
-          new Gate(() -> accounts, metrics, PlainHttp.TIMERS),
+          new Gate(() -> accounts, Optional.empty(), metrics, PlainHttp.TIMERS),
           PlainHttp.TIMERS);
 
   private TextResponse ask(String method, String target, String... headers) {

@@ -131,7 +131,7 @@ final class HttpFront {
   }
 
   /**
-   * Protects against DNS rebinding: always on loopback, elsewhere unless clients must authenticate.
+   * Protects against DNS rebinding. Where accounts exist, programs on other hosts may use any name.
    */
   static CsrfGuard guard(DaemonConfig config) {
     ServerConfig server = config.server();
@@ -143,7 +143,7 @@ final class HttpFront {
     config.rings().values().forEach(ring -> names.add(ring.instanceAddr()));
     names.remove("");
     return server.credentials() && !HostPort.isLoopback(server.httpListenAddress())
-        ? CsrfGuard.onlyHostsForLocalReaders(names)
+        ? CsrfGuard.onlyHostsWithoutCredentials(names)
         : CsrfGuard.onlyHosts(names);
   }
 }

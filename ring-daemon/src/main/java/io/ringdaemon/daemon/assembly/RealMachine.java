@@ -1,11 +1,13 @@
 package io.ringdaemon.daemon.assembly;
 
 import io.netty.handler.ssl.SslContext;
+import io.ringdaemon.client.internal.SocketOwners;
 import io.ringdaemon.daemon.config.MemberlistConfig;
 import io.ringdaemon.daemon.config.ServerConfig;
 import io.ringdaemon.daemon.disk.SuspendedTime;
 import io.ringdaemon.daemon.hooks.Poster;
 import io.ringdaemon.daemon.local.NettyLoop;
+import io.ringdaemon.daemon.local.PeerUsers;
 import io.ringdaemon.daemon.local.RealThreads;
 import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.daemon.local.Threads;
@@ -17,6 +19,7 @@ import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
 import io.ringdaemon.gossip.mesh.peers.PeerMesh;
 import io.ringdaemon.gossip.mesh.scalecube.ScalecubeEngine;
+import io.ringdaemon.gossip.mesh.security.PeerCheck;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.http.HttpHandler;
@@ -28,6 +31,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -36,6 +40,9 @@ final class RealMachine implements Machine {
   private final Metrics metrics;
   private final NettyLoop loop;
   private final World world;
+  private final ScheduledExecutorService userThread = RealThreads.INSTANCE.start("users");
+  private final Optional<PeerUsers> peerUsers =
+      Optional.of(new PeerUsers(userThread)).filter(any -> SocketOwners.ARE_KNOWN);
   private volatile Optional<Watchdog> watchdog = Optional.empty();
 
   RealMachine(Metrics metrics) {
@@ -68,7 +75,16 @@ final class RealMachine implements Machine {
   @Override
   public PeerMesh mesh(MemberlistConfig options, MeshConfig config, PeerMemory memory) {
     return switch (options.engine()) {
-      case SCALECUBE -> ScalecubeEngine.mesh(config, world, metrics, memory);
+      case SCALECUBE ->
+          ScalecubeEngine.mesh(
+              config,
+              world,
+              metrics,
+              memory,
+              peerUsers
+                  .filter(any -> !options.allowInsecure())
+                  .<PeerCheck>map(OwnUsersOnly::new)
+                  .orElse(PeerCheck.ANYBODY));
       case MEMBERLIST ->
           MemberlistEngine.mesh(
               config,
@@ -99,6 +115,11 @@ final class RealMachine implements Machine {
   }
 
   @Override
+  public Optional<PeerUsers> peerUsers() {
+    return peerUsers;
+  }
+
+  @Override
   public Poster poster() {
     return Poster.REAL;
   }
@@ -124,6 +145,7 @@ final class RealMachine implements Machine {
   @Override
   public void stop() {
     watchdog.ifPresent(Watchdog::stop);
+    userThread.shutdown();
     loop.stop();
   }
 }

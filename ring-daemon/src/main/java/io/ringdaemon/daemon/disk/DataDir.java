@@ -398,6 +398,15 @@ public final class DataDir implements AutoCloseable {
     return failure.getMessage() == null ? kind : failure.getMessage() + " (" + kind + ")";
   }
 
+  /** Whether a daemon has used this directory before. */
+  public static boolean hasFiles(Path directory) {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.anyMatch(Files::isRegularFile);
+    } catch (IOException missing) {
+      return false;
+    }
+  }
+
   @Override
   public void close() {
     if (!disk.isShutdown() && !kept.isIdle()) {

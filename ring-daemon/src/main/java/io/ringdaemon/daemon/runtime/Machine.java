@@ -4,6 +4,7 @@ import io.netty.handler.ssl.SslContext;
 import io.ringdaemon.daemon.config.MemberlistConfig;
 import io.ringdaemon.daemon.config.ServerConfig;
 import io.ringdaemon.daemon.hooks.Poster;
+import io.ringdaemon.daemon.local.PeerUsers;
 import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
@@ -48,6 +49,9 @@ public interface Machine {
       HttpHandler handler,
       HttpLimits limits,
       Supplier<Optional<SslContext>> tls);
+
+  /** Empty on a system that doesn't tell whose a connection is. */
+  Optional<PeerUsers> peerUsers();
 
   Poster poster();
 

@@ -47,13 +47,7 @@ public final class RefusedJobs {
   record Limit(String account, List<String> prefixes) {
     static final Limit NONE = new Limit("", List.of());
 
-    private static Limit in(Response response) {
-      if (response.status() != 403
-          || !response.headers().containsValue("application/problem+json")
-          || !(response.body() instanceof Body.Bytes body)) {
-        return NONE;
-      }
-      JsonNode problem = JsonTree.read(body.array());
+    private static Limit in(JsonNode problem) {
       return new Limit(
           problem.path("account").asString(""),
           problem.path("prefixes").valueStream().map(JsonNode::asString).toList());
@@ -83,12 +77,16 @@ public final class RefusedJobs {
         if (request.method().equals("POST")) {
           var unused =
               answer.thenAccept(
-                  response ->
+                  response -> {
+                    JsonNode problem = problemIn(response);
+                    if (!problem.has("user")) { // without accounts, a warning names the user
                       record(
                           request.path(),
                           request.caller().address(),
                           response.status(),
-                          Limit.in(response)));
+                          Limit.in(problem));
+                    }
+                  });
         }
         return answer;
       }
@@ -98,6 +96,14 @@ public final class RefusedJobs {
         return routes.isUrgent(request);
       }
     };
+  }
+
+  private static JsonNode problemIn(Response response) {
+    return response.status() == 403
+            && response.headers().containsValue("application/problem+json")
+            && response.body() instanceof Body.Bytes body
+        ? JsonTree.read(body.array())
+        : JsonTree.NODES.missingNode();
   }
 
   void record(String path, String from, int status, Limit limit) {

@@ -36,7 +36,8 @@ server:
   # allows every name below example.org.
   http_allowed_hosts: []
 
-  # Allow HTTP on any address without credentials. Everyone who can reach the port can then change the rings.
+  # Allow HTTP on any address without credentials. Everyone who can reach the port can then do everything, also every user
+  # of this host.
   allow_insecure: false
 
   # PEM file with this node's certificate, followed by any intermediate certificates. Turns on HTTPS. Can be reloaded while
@@ -54,8 +55,8 @@ server:
   # an account. Other hosts get only /live, /ready, /leader and /owner that way.
   http_beside_https: false
 
-  # File with the accounts that may read or change the rings. Empty: everyone, or everyone with a client certificate if
-  # tls_client_ca_path is set. Can be reloaded.
+  # File with the accounts that may read or change the rings. Empty: the client's user on this host decides, or with
+  # tls_client_ca_path, everyone with a client certificate may. Can be reloaded.
   auth_file: ""
 
   # In rings with voters, /ready answers 503 while this node reaches no voter, or is a voter that nobody reaches. See
@@ -95,7 +96,8 @@ memberlist:
   # reports the change. See docs/peers.md.
   follow_advertised_name: false
 
-  # Allow gossip on any address without TLS or keys. Everyone who can reach the port can then join the rings.
+  # Allow gossip on any address without TLS or keys. Everyone who can reach the port can then join the rings, also every
+  # user of this host.
   allow_insecure: false
 
   # Nodes to join at start, for example [10.0.0.6:7946, dns+ring.example:7946, dnssrv+_ring._tcp.example].

@@ -72,7 +72,7 @@ class HttpsCommandTest {
     Router router =
         new Router(
                 CsrfGuard.anyHost(),
-                new Gate(() -> loaded.accounts(), metrics, PlainHttp.TIMERS),
+                new Gate(() -> loaded.accounts(), Optional.empty(), metrics, PlainHttp.TIMERS),
                 HttpsCommandTest::problem,
                 metrics,
                 PlainHttp.TIMERS)

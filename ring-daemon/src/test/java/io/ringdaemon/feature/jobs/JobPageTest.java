@@ -12,6 +12,7 @@ import io.ringdaemon.web.http.Gate;
 import io.ringdaemon.web.http.PlainHttp;
 import io.ringdaemon.whole.LoneDaemon;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,11 @@ class JobPageTest {
     fail("", "secret");
     var metrics = new PrometheusMetrics();
     var gate =
-        new Gate(() -> Accounts.parse("accounts", "reader anonymous"), metrics, PlainHttp.TIMERS);
+        new Gate(
+            () -> Accounts.parse("accounts", "reader anonymous"),
+            Optional.empty(),
+            metrics,
+            PlainHttp.TIMERS);
 
     var answer =
         WebRoutes.of(site.service, metrics, CsrfGuard.anyHost(), gate, PlainHttp.TIMERS)

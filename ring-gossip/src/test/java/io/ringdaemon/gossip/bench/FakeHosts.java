@@ -5,6 +5,7 @@ import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.TestLoop;
 import io.ringdaemon.gossip.mesh.scalecube.link.NettyWire;
 import io.ringdaemon.gossip.mesh.scalecube.link.SealedWire;
+import io.ringdaemon.gossip.mesh.security.PeerCheck;
 import io.ringdaemon.gossip.mesh.security.SharedKeys;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.gossip.replica.Directive;
@@ -75,7 +76,8 @@ public final class FakeHosts {
 
   private final TestLoop loop = new TestLoop();
   private final World world = loop.world(7);
-  private final Wire wire = new SealedWire(new NettyWire(loop), new SecureRandom());
+  private final Wire wire =
+      new SealedWire(new NettyWire(loop, PeerCheck.ANYBODY), new SecureRandom());
   private final MessageCodec codec = new MessageCodec(CODECS);
   private final Replica replica =
       new Replica(

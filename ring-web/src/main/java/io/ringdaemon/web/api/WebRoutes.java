@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * <pre>{@code
  * var metrics = new PrometheusMetrics();            // first: the rules count there
- * var gate = new Gate(accounts, metrics, timers);
+ * var gate = new Gate(accounts, localRights, metrics, timers);
  * var routes = WebRoutes.of(service, metrics, CsrfGuard.onlyHosts(names), gate, timers);
  * new HttpServer(routes, metrics, HttpLimits.DEFAULTS, tls).start(host, port);
  * }</pre>
@@ -50,6 +50,8 @@ public final class WebRoutes {
     service.features().forEach(feature -> feature.routes(router, service));
     new ClusterGuard(service).protect(router);
     LimitedRoutes.admit(router, service);
+    router.answerReadersAlike(
+        "/api/v1/(?!pools/|elections).*|/v1/(?!kv/).*|/metrics|/version|/assets/.*");
     return router;
   }
 

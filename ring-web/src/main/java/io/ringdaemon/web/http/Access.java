@@ -1,6 +1,6 @@
 package io.ringdaemon.web.http;
 
-/** Who may use a route, if credentials are configured. */
+/** Who may use a route. */
 public enum Access {
   /** Everyone, for example load balancers and supervisors. */
   OPEN,

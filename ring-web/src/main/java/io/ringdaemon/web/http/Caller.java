@@ -10,13 +10,17 @@ import java.util.List;
  * @param besideTls whether the client uses plain HTTP on a port that also serves HTTPS
  */
 public record Caller(
-    String address, List<String> certificate, boolean besideTls, Identity identity) {
+    String address,
+    List<String> certificate,
+    boolean besideTls,
+    ClientSocket socket,
+    Identity identity) {
   public Caller {
     certificate = List.copyOf(certificate);
   }
 
   Caller withIdentity(Identity newIdentity) {
-    return new Caller(address, certificate, besideTls, newIdentity);
+    return new Caller(address, certificate, besideTls, socket, newIdentity);
   }
 
   /** Whether the client runs on this host. */

@@ -2,6 +2,7 @@ package io.ringdaemon.web.http;
 
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/** The names in a client's certificate, after TLS has verified it. */
+/** The names in the certificates of a connection. TLS has verified the client's. */
 final class CertificateNames {
   private static final Integer EMAIL = 1;
   private static final Integer DNS = 2;
@@ -36,6 +37,13 @@ final class CertificateNames {
     } catch (SSLPeerUnverifiedException noCertificate) {
       return List.of();
     }
+  }
+
+  /** The same of the certificate that this server has shown. */
+  static List<String> ofServer(ChannelPipeline pipeline) {
+    SslHandler tls = pipeline.get(SslHandler.class);
+    Certificate[] shown = tls == null ? null : tls.engine().getSession().getLocalCertificates();
+    return shown != null && shown[0] instanceof X509Certificate own ? names(own) : List.of();
   }
 
   private static List<String> names(X509Certificate certificate) {

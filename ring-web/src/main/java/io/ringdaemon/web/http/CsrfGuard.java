@@ -22,25 +22,25 @@ import java.util.regex.Pattern;
 public final class CsrfGuard {
   private static final Pattern ADDRESS = Pattern.compile("[0-9]+(\\.[0-9]+){3}");
 
+  private static final Pattern BROWSER = Pattern.compile("Mozilla/.*(Gecko|AppleWebKit)");
   private static final System.Logger log = System.getLogger(CsrfGuard.class.getName());
   private static final int MAX_LOGGED = 100;
 
   private final Predicate<Caller> checksHost;
+  private final boolean checksBrowsers;
   private final Set<String> hosts = new HashSet<>();
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
   private volatile String lastAllowed = "localhost";
 
-  private CsrfGuard(Predicate<Caller> checksHost, Set<String> hosts) {
+  private CsrfGuard(Predicate<Caller> checksHost, boolean checksBrowsers, Set<String> hosts) {
+    this.checksBrowsers = checksBrowsers;
     this.checksHost = checksHost;
     hosts.forEach(host -> this.hosts.add(host.toLowerCase(Locale.ROOT)));
   }
 
-  /**
-   * Accepts any host name. For servers that require credentials, which a page under another name
-   * doesn't have.
-   */
+  /** Accepts any host name. */
   public static CsrfGuard anyHost() {
-    return new CsrfGuard(caller -> false, Set.of());
+    return new CsrfGuard(caller -> false, false, Set.of());
   }
 
   /**
@@ -48,15 +48,15 @@ public final class CsrfGuard {
    * allows all names below it.
    */
   public static CsrfGuard onlyHosts(Set<String> names) {
-    return new CsrfGuard(caller -> true, names);
+    return new CsrfGuard(caller -> true, false, names);
   }
 
   /**
-   * For servers that require credentials, except from clients that use plain HTTP on this host. A
-   * browser can be such a client, so they are checked as by {@link #onlyHosts}.
+   * For servers that have accounts. Browsers that haven't signed in, and all clients that use plain
+   * HTTP on this host, are checked as by {@link #onlyHosts}.
    */
-  public static CsrfGuard onlyHostsForLocalReaders(Set<String> names) {
-    return new CsrfGuard(Caller::isLocalReader, names);
+  public static CsrfGuard onlyHostsWithoutCredentials(Set<String> names) {
+    return new CsrfGuard(Caller::isLocalReader, true, names);
   }
 
   /** Why {@code request} is refused; empty if it is allowed. */
@@ -92,7 +92,29 @@ public final class CsrfGuard {
     return Optional.empty();
   }
 
-  /** Only the log, and the response to callers on this host, name the setting to change. */
+  /** Refuses a browser that hasn't signed in, and uses an unknown name. Follows {@link Gate}. */
+  void checkBrowser(Request request) {
+    if (checksBrowsers && !request.caller().identity().authenticated() && isBrowser(request)) {
+      String host = request.header("host").orElse("");
+      if (!isAllowed(hostName(host)) && !request.caller().socket().isCertifiedAs(hostName(host))) {
+        throw unknownHost(request, host);
+      }
+    }
+  }
+
+  /**
+   * A page can change the User-Agent of its requests in Firefox, but it can't remove their
+   * Accept-Language. Node's fetch sends that too, and differs from every browser in sending
+   * Sec-Fetch-Mode without Sec-Fetch-Site.
+   */
+  private static boolean isBrowser(Request request) {
+    return request.header("sec-fetch-site").isPresent()
+        || request.header("origin").isPresent()
+        || (request.header("accept-language").isPresent()
+            && request.header("sec-fetch-mode").isEmpty())
+        || BROWSER.matcher(request.header("user-agent").orElse("")).lookingAt();
+  }
+
   private HttpProblem unknownHost(Request request, String host) {
     String printable = AuditLog.sanitize(host);
     if (logged.size() < MAX_LOGGED && logged.add(printable)) {
@@ -105,10 +127,8 @@ public final class CsrfGuard {
     }
     return new HttpProblem(
             421,
-            request.caller().isLocal()
-                ? "This daemon doesn't answer to \"%s\". Use its address or localhost, or add the name to server.http_allowed_hosts."
-                    .formatted(printable)
-                : "This daemon doesn't answer to this host name.")
+            "This daemon doesn't answer to \"%s\". Use its address or localhost, or add the name to server.http_allowed_hosts."
+                .formatted(printable))
         .ofType("unknown-host");
   }
 

@@ -21,9 +21,12 @@ import java.util.stream.Stream;
  * Authorization: Bearer TOKEN}, as the password of {@code Basic}, or in one of {@link
  * #TOKEN_HEADERS}. Consul's API also accepts it as {@code ?token=}.
  *
+ * <p>Without accounts, {@link LocalRights} says what the client's user may do.
+ *
  * <p>If a port serves plain HTTP beside HTTPS, no credential has to cross the network unencrypted:
- * other hosts get only the open routes that way. Clients on this host get all routes, and may read
- * without a credential, as if the daemon listened only on loopback.
+ * other hosts get only the open routes that way, and metrics if those need no credential. Clients
+ * on this host get all routes, and may read without a credential, as if the daemon listened only on
+ * loopback.
  *
  * <p>A wrong credential is counted, and refused after a delay: half a second for each refusal that
  * is pending for the client's address, at most 10 s. This slows down guessing, but doesn't prevent
@@ -47,13 +50,22 @@ public final class Gate {
   private static final int MAX_DELAY_FACTOR = 20;
 
   private final Supplier<Accounts> accounts;
+  private final Optional<LocalRights> localRights;
   private final Metrics metrics;
   private final Timers timers;
   private final AtomicInteger pendingRefusals = new AtomicInteger();
   private final Map<String, Integer> pendingByAddress = new ConcurrentHashMap<>();
 
-  /** {@code accounts} is called for each request, so that accounts can change at runtime. */
-  public Gate(Supplier<Accounts> accounts, Metrics metrics, Timers timers) {
+  /**
+   * @param accounts is called for each request, so that accounts can change at runtime
+   * @param localRights if empty, every client may do everything while there are no accounts
+   */
+  public Gate(
+      Supplier<Accounts> accounts,
+      Optional<LocalRights> localRights,
+      Metrics metrics,
+      Timers timers) {
+    this.localRights = localRights;
     this.accounts = accounts;
     this.metrics = metrics;
     this.timers = timers;
@@ -64,15 +76,23 @@ public final class Gate {
    * Identifies the client. Fails with an {@link HttpProblem} if the route needs a credential and
    * the client has sent none or a wrong one. {@link #check} decides whether the client may use the
    * route.
+   *
+   * @param roleMatters false if all roles get the same answer
    */
-  CompletionStage<Identity> identify(Request request, Access access) {
+  CompletionStage<Identity> identify(Request request, Access access, boolean roleMatters) {
     Caller caller = request.caller();
-    if (caller.besideTls() && !caller.isLocal() && access != Access.OPEN) {
-      throw tlsRequired(request);
-    }
     Accounts current = accounts.get();
+    if (caller.besideTls() && !caller.isLocal() && access != Access.OPEN) {
+      if (!isOpenScrape(request, current)) {
+        throw tlsRequired(request);
+      }
+      return CompletableFuture.completedFuture(Identity.ANONYMOUS);
+    }
     if (!current.needed()) {
-      return CompletableFuture.completedFuture(Identity.ANYBODY);
+      return roleMatters && localRights.isPresent()
+          ? caller.socket().user(localRights.get())
+          : CompletableFuture.completedFuture(
+              localRights.isEmpty() ? Identity.ANYBODY : Identity.ANONYMOUS);
     }
     boolean anonymousMayRead = current.anonymousMayRead() || caller.isLocalReader();
     if (access == Access.OPEN) {
@@ -103,6 +123,13 @@ public final class Gate {
     return CompletableFuture.completedFuture(identity.get());
   }
 
+  /** Prometheus finds pods by annotations that can't give it a certificate. */
+  private static boolean isOpenScrape(Request request, Accounts current) {
+    return request.path().equals("/metrics")
+        && current.anonymousMayRead()
+        && request.header("authorization").isEmpty();
+  }
+
   /** Browsers are redirected, because links between the nodes' pages keep the scheme. */
   private static HttpProblem tlsRequired(Request request) {
     String detail = "This port uses TLS. Use https://.";
@@ -122,6 +149,13 @@ public final class Gate {
       return;
     }
     counter("role").increment();
+    if (!identity.authenticated()) {
+      request.caller().socket().forgetUser();
+      if (access == Access.WORK) {
+        localRights.ifPresent(it -> it.onRefusedWork(identity));
+      }
+      throw refusalOfUser(identity);
+    }
     throw new HttpProblem(
             403,
             "%s has the role %s. %s %s needs the %s role."
@@ -132,6 +166,28 @@ public final class Gate {
                     request.path(),
                     access == Access.WORK ? "worker or operator" : "operator"))
         .ofType("role-required");
+  }
+
+  private static HttpProblem refusalOfUser(Identity user) {
+    String way =
+        user.role() == Role.READER
+            ? "may only read. For jobs, locks and other work, add it to the group ring-daemon-workers: \"usermod -aG ring-daemon-workers %s\"."
+                .formatted(user.name())
+            : "may only work, as all members of the group ring-daemon-workers.";
+    return new HttpProblem(
+            403,
+            "The user %s %s Other changes need root, or the daemon's user. To let every user of this host do everything, set server.allow_insecure: true."
+                .formatted(user.name(), way))
+        .ofType("role-required")
+        .with("user", user.name());
+  }
+
+  /** What a browser gets that isn't an operator's, if its user wants to make changes. */
+  public static HttpProblem signInRequired(Request request) {
+    Identity identity = request.caller().identity();
+    return identity.authenticated() || identity.equals(Identity.ANONYMOUS)
+        ? challenge("Changes need an operator's token.")
+        : refusalOfUser(identity);
   }
 
   /** How a client has signed in. In lower case, the reason of a refusal in metrics and the log. */
@@ -200,7 +256,7 @@ public final class Gate {
   }
 
   /** 401, at which a browser asks for a user name and password. */
-  public static HttpProblem challenge(String detail) {
+  private static HttpProblem challenge(String detail) {
     return new HttpProblem(401, detail)
         .ofType("sign-in-required")
         .withHeader("WWW-Authenticate", "Basic realm=\"ring-daemon\", charset=\"UTF-8\"");

@@ -237,6 +237,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
               address(ctx.channel()),
               CertificateNames.of(ctx.pipeline()),
               HttpsHandler.isPlain(ctx.channel()),
+              ctx.channel().localAddress() instanceof InetSocketAddress server
+                      && ctx.channel().remoteAddress() instanceof InetSocketAddress client
+                  ? new ClientSocket(server, client, CertificateNames.ofServer(ctx.pipeline()))
+                  : ClientSocket.UNKNOWN,
               Identity.UNKNOWN);
       caller = known;
     }

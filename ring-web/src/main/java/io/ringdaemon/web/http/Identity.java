@@ -12,7 +12,7 @@ import java.util.List;
 public record Identity(String name, Role role, String credential, List<String> prefixes) {
   private static final int MAX_SHOWN_NAME = 64;
 
-  /** Every client, if no credentials are configured. */
+  /** Every client, if there are neither accounts nor {@link LocalRights}. */
   public static final Identity ANYBODY = new Identity("anonymous", Role.OPERATOR, "none");
 
   /**
@@ -27,6 +27,11 @@ public record Identity(String name, Role role, String credential, List<String> p
   /** An identity that isn't limited. */
   public Identity(String name, Role role, String credential) {
     this(name, role, credential, List.of());
+  }
+
+  /** A user of this host, who has sent no credential. */
+  public static Identity ofUser(String name, Role role) {
+    return new Identity(name, role, "none");
   }
 
   boolean authenticated() {

@@ -9,9 +9,11 @@ import io.ringdaemon.time.internal.OverloadedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -162,6 +164,7 @@ public final class Router implements HttpHandler {
   private final Map<List<String>, Route> routesByPattern = new HashMap<>();
   private final Map<String, Consumer<Request>> checksOfLimited = new HashMap<>(); // by route
 
+  private final Set<List<String>> readAlike = new HashSet<>(); // patterns of routes
   private volatile Match last = new Match("?", List.of(), Optional.empty()); // no path has "?"
   private final Route noRoute = new Route(List.of());
 
@@ -232,6 +235,27 @@ public final class Router implements HttpHandler {
         .map(Route::name)
         .filter(wanted.asMatchPredicate())
         .forEach(name -> checksOfLimited.put(name, check));
+  }
+
+  /**
+   * Marks routes on which all roles read the same. Their clients' users aren't looked up, which
+   * takes longer than most answers.
+   *
+   * @param patterns a regular expression for the patterns of routes that were added so far
+   */
+  public void answerReadersAlike(String patterns) {
+    Pattern wanted = Pattern.compile(patterns);
+    routes.stream()
+        .filter(route -> wanted.matcher(route.name()).matches())
+        .forEach(route -> readAlike.add(route.pattern));
+  }
+
+  private boolean roleMatters(Optional<Route> route, Access access) {
+    return switch (access) {
+      case OPEN -> false;
+      case READ -> route.filter(it -> !readAlike.contains(it.pattern)).isPresent();
+      case WORK, CHANGE -> true;
+    };
   }
 
   private void checkLimited(Route route, Request request) {
@@ -339,7 +363,7 @@ public final class Router implements HttpHandler {
                 throw refused;
               });
       CompletableFuture<Identity> identification =
-          gate.identify(request, access).toCompletableFuture();
+          gate.identify(request, access, roleMatters(route, access)).toCompletableFuture();
       return identification.isDone()
           ? onIdentified(identification.join())
           : identification.thenCompose(this::onIdentified);
@@ -347,6 +371,7 @@ public final class Router implements HttpHandler {
 
     private CompletionStage<Response> onIdentified(Identity identity) {
       request = request.withIdentity(identity);
+      guard.checkBrowser(request);
       gate.check(request, access);
       return attempt(this::dispatch);
     }

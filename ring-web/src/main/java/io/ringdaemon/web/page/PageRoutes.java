@@ -299,7 +299,7 @@ public final class PageRoutes {
    */
   public static Response signIn(Request request) {
     if (!request.mayChange()) {
-      throw Gate.challenge("Changes need an operator's token.");
+      throw Gate.signInRequired(request);
     }
     String back =
         request.previousPage().filter(page -> !page.contains("/sign-in")).orElse(request.root());

@@ -26,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -105,7 +106,7 @@ final class BrowserTest {
                 service,
                 metrics,
                 CsrfGuard.anyHost(),
-                new Gate(() -> accounts, metrics, PlainHttp.TIMERS),
+                new Gate(() -> accounts, Optional.empty(), metrics, PlainHttp.TIMERS),
                 PlainHttp.TIMERS),
             metrics);
     InetSocketAddress address =

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
@@ -36,7 +37,7 @@ final class GateTest {
   private final Router router =
       new Router(
               CsrfGuard.anyHost(),
-              new Gate(() -> accounts, metrics, PlainHttp.TIMERS),
+              new Gate(() -> accounts, Optional.empty(), metrics, PlainHttp.TIMERS),
               PlainHttp.ERRORS,
               metrics,
               PlainHttp.TIMERS)

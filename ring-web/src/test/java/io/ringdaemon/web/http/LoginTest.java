@@ -4,12 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.metrics.Metrics;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Who is let in, without a server; over real connections: {@link GateTest}. */
 final class LoginTest {
@@ -20,21 +26,22 @@ final class LoginTest {
           .formatted(READ, CHANGE);
 
   private Accounts accounts = Accounts.parse("accounts", LINES);
-  private final Gate gate = new Gate(() -> accounts, Metrics.noop(), PlainHttp.TIMERS);
+  private final Gate gate =
+      new Gate(() -> accounts, Optional.empty(), Metrics.noop(), PlainHttp.TIMERS);
 
   private static Request request(String authorization, String... certificate) {
     return Request.of(
         "GET",
         "/",
         authorization.isEmpty() ? Map.of() : Map.of("authorization", authorization),
-        new Caller("10.0.0.7", List.of(certificate), false, Identity.UNKNOWN),
+        new Caller("10.0.0.7", List.of(certificate), false, ClientSocket.UNKNOWN, Identity.UNKNOWN),
         () -> CompletableFuture.completedStage(Body.Bytes.NONE));
   }
 
   /** Name and role of whoever asks, or the status of the refusal. */
   private String ask(Request request, Access access) {
     try {
-      Identity identity = gate.identify(request, access).toCompletableFuture().join();
+      Identity identity = gate.identify(request, access, true).toCompletableFuture().join();
       gate.check(request.withIdentity(identity), access);
       return identity.name() + " " + identity.role().word();
     } catch (HttpProblem refused) {
@@ -69,7 +76,7 @@ final class LoginTest {
         "GET",
         target,
         headers,
-        new Caller(address, List.of(), true, Identity.UNKNOWN),
+        new Caller(address, List.of(), true, ClientSocket.UNKNOWN, Identity.UNKNOWN),
         () -> CompletableFuture.completedStage(Body.Bytes.NONE));
   }
 
@@ -100,7 +107,7 @@ final class LoginTest {
   void aBrowserOnAnotherHostIsSentToHttps() {
     Request request =
         plain("10.0.0.7", "/ring?q=a%26b", Map.of("accept", "text/html", "host", "ring-1:7980"));
-    assertThatThrownBy(() -> gate.identify(request, Access.READ))
+    assertThatThrownBy(() -> gate.identify(request, Access.READ, true))
         .isInstanceOfSatisfying(
             HttpProblem.class,
             moved ->
@@ -110,10 +117,57 @@ final class LoginTest {
 
   @Test
   void whoReadsWithoutAnAccountMustUseAKnownHostName() {
-    CsrfGuard guard = CsrfGuard.onlyHostsForLocalReaders(Set.of("ring-1"));
+    CsrfGuard guard = CsrfGuard.onlyHostsWithoutCredentials(Set.of("ring-1"));
     assertThat(guard.check(plain("127.0.0.1", "/", Map.of("host", "ring-1:7980")))).isEmpty();
     assertThat(guard.check(plain("127.0.0.1", "/", Map.of("host", "other.test")))).isPresent();
     assertThat(guard.check(plain("10.0.0.7", "/", Map.of("host", "other.test")))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "user-agent=Mozilla/5.0 (X11) Gecko/20100101 Firefox/140.0 | true",
+        "user-agent=set by the page,accept-language=               | true",
+        "sec-fetch-site=same-origin,sec-fetch-mode=cors            | true",
+        "origin=http://other.test                                  | true",
+        "user-agent=node,accept-language=*,sec-fetch-mode=cors     | false",
+        "user-agent=Mozilla/5.0 (compatible; a monitor)            | false",
+        "user-agent=Prometheus/3.5.0                               | false"
+      })
+  void aBrowserOnAnotherHostMustUseAKnownNameOrSignIn(String sent, boolean isBrowser) {
+    accounts = Accounts.parse("accounts", "reader anonymous\nreader token r " + "t".repeat(16));
+    var guard = CsrfGuard.onlyHostsWithoutCredentials(Set.of("ring-1"));
+    var router = new Router(guard, gate, PlainHttp.ERRORS, Metrics.noop(), PlainHttp.TIMERS);
+    router.get("/ring", any -> Response.empty(200).now());
+    router.on("GET", "/leader", Access.OPEN, any -> Response.empty(200).now());
+    Map<String, String> headers = new HashMap<>(Map.of("host", "ring-1:7980"));
+    Stream.of(sent.split(",")).map(it -> it.split("=", 2)).forEach(it -> headers.put(it[0], it[1]));
+    ToIntFunction<String> status =
+        path ->
+            router
+                .handle(PlainHttp.request("GET", path, headers, "", "10.0.0.7"))
+                .toCompletableFuture()
+                .join()
+                .status();
+
+    assertThat(status.applyAsInt("/ring")).isEqualTo(200);
+    headers.put("host", "other.test:7980");
+    assertThat(status.applyAsInt("/ring")).isEqualTo(isBrowser ? 421 : 200);
+    headers.put("authorization", "Bearer ignored on open routes");
+    assertThat(status.applyAsInt("/leader")).isEqualTo(isBrowser ? 421 : 200);
+    headers.put("authorization", "Bearer " + "t".repeat(16));
+    assertThat(status.applyAsInt("/ring")).isEqualTo(200);
+  }
+
+  @Test
+  void otherHostsScrapeWithoutTlsOnlyIfThatNeedsNoToken() {
+    assertThat(ask(plain("10.0.0.7", "/metrics", Map.of()), Access.READ)).isEqualTo("400");
+    accounts = Accounts.parse("accounts", LINES + "reader anonymous\n");
+    assertThat(ask(plain("10.0.0.7", "/metrics", Map.of()), Access.READ)).endsWith(" reader");
+    assertThat(ask(plain("10.0.0.7", "/metrics", Map.of("authorization", "Bearer x")), Access.READ))
+        .isEqualTo("400");
+    assertThat(ask(plain("10.0.0.7", "/config", Map.of()), Access.READ)).isEqualTo("400");
   }
 
   @Test

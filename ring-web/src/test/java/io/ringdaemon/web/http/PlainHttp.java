@@ -36,7 +36,7 @@ public final class PlainHttp {
   private PlainHttp() {}
 
   public static Gate gate(Metrics metrics) {
-    return new Gate(() -> Accounts.NOT_NEEDED, metrics, TIMERS);
+    return new Gate(() -> Accounts.NOT_NEEDED, Optional.empty(), metrics, TIMERS);
   }
 
   /** A request for {@code target}, a path with or without a query, from the address remote. */
@@ -46,7 +46,7 @@ public final class PlainHttp {
         method,
         target,
         headers,
-        new Caller(remote, List.of(), false, Identity.UNKNOWN),
+        new Caller(remote, List.of(), false, ClientSocket.UNKNOWN, Identity.UNKNOWN),
         () -> CompletableFuture.completedStage(Body.Bytes.of(body)));
   }
 

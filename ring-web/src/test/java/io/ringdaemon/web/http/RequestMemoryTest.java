@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.ringdaemon.metrics.Metrics;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -204,7 +205,8 @@ final class RequestMemoryTest {
 
   @Test
   void bodiesOfStrangersAreNotRead() {
-    EmbeddedServer closed = server(new Gate(() -> accounts, Metrics.noop(), PlainHttp.TIMERS));
+    EmbeddedServer closed =
+        server(new Gate(() -> accounts, Optional.empty(), Metrics.noop(), PlainHttp.TIMERS));
     EmbeddedChannel stranger = closed.connect();
     send(stranger, POST + MIB + "\r\nExpect: 100-continue\r\n\r\n");
 

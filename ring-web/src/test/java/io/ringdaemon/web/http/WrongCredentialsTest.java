@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ final class WrongCredentialsTest {
   private final Gate gate =
       new Gate(
           () -> accounts,
+          Optional.empty(),
           Metrics.noop(),
           new Timers() {
             @Override
@@ -39,7 +41,8 @@ final class WrongCredentialsTest {
   private CompletableFuture<Identity> guess(String address) {
     return gate.identify(
             PlainHttp.request("GET", "/", Map.of("authorization", "Bearer wrong"), "", address),
-            Access.READ)
+            Access.READ,
+            true)
         .toCompletableFuture();
   }
 

@@ -32,6 +32,15 @@ public record ConnectionFailure(String reason, String description) {
             .formatted(bytes >> 20));
   }
 
+  /** See {@link PeerCheck}. */
+  public static ConnectionFailure otherUser() {
+    return new ConnectionFailure(
+        "user",
+        "runs as another user of this host: run both as one user, or give both the same"
+            + " memberlist.encryption_keys_file. To let every user of this host join, set"
+            + " memberlist.allow_insecure: true");
+  }
+
   /** This node uses shared keys, the peer doesn't. */
   public static ConnectionFailure plaintextInsteadOfKeys(Side ours) {
     return new ConnectionFailure(

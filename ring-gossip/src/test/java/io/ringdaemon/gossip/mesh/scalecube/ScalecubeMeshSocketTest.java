@@ -14,6 +14,7 @@ import io.ringdaemon.gossip.mesh.peers.PeerMemory;
 import io.ringdaemon.gossip.mesh.peers.PeerMesh;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
 import io.ringdaemon.gossip.mesh.scalecube.link.NettyWire;
+import io.ringdaemon.gossip.mesh.security.PeerCheck;
 import io.ringdaemon.gossip.mesh.wire.HostNetwork;
 import io.ringdaemon.metrics.Metrics;
 import java.io.IOException;
@@ -56,7 +57,7 @@ class ScalecubeMeshSocketTest extends MeshContract {
               loop.world(1),
               Metrics.noop(),
               PeerMemory.NONE,
-              new NettyWire(loop),
+              new NettyWire(loop, PeerCheck.ANYBODY),
               none);
       assertThatThrownBy(
               () ->

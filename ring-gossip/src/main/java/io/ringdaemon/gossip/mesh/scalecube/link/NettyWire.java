@@ -15,6 +15,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.ringdaemon.gossip.mesh.security.Credentials;
+import io.ringdaemon.gossip.mesh.security.PeerCheck;
 import io.ringdaemon.gossip.mesh.security.Side;
 import io.ringdaemon.gossip.mesh.security.TlsPipeline;
 import io.ringdaemon.gossip.mesh.wire.Address;
@@ -48,6 +49,7 @@ public final class NettyWire extends NettyNetwork implements Wire {
   private static final int MAX_UNFLUSHED = 16;
 
   private final EventLoop loop;
+  private final PeerCheck peerCheck;
   private final ExecutorService handshakes = pool("mesh-tls", 1, HANDSHAKE_TASKS);
   private final FrameReader.Memory unfinished = new FrameReader.Memory();
   private final AtomicLong unsent = new AtomicLong();
@@ -56,7 +58,8 @@ public final class NettyWire extends NettyNetwork implements Wire {
   private volatile Credentials credentials = new Credentials.None();
 
   /** Unless {@code loop} is an {@link IoLoop}, the I/O thread takes its place. */
-  public NettyWire(Loop loop) {
+  public NettyWire(Loop loop, PeerCheck peerCheck) {
+    this.peerCheck = peerCheck;
     this.loop = loop instanceof IoLoop io ? io.eventLoop() : group.next();
   }
 
@@ -176,10 +179,13 @@ public final class NettyWire extends NettyNetwork implements Wire {
             .config()
             .setRecvByteBufAllocator(
                 new AdaptiveRecvByteBufAllocator(64, 2048, 8 << 10).maxMessagesPerRead(1));
+        Credentials used = credentials;
+        if (used instanceof Credentials.None && !peerCheck.equals(PeerCheck.ANYBODY)) {
+          channel.pipeline().addLast(new PeerCheckHandler(peerCheck));
+        }
         if (side == Side.ACCEPTOR) {
           channel.pipeline().addLast(relay.ticketReader());
         }
-        Credentials used = credentials;
         Duration tlsTimeout = Links.HANDSHAKE_TIMEOUT.plusSeconds(1); // so that Links reports it
         TlsPipeline.prepare(channel.pipeline(), used, side, host, port, tlsTimeout, handshakes);
         FrameReader reader = new FrameReader(unfinished);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.gossip.mesh.RealNode;
 import io.ringdaemon.gossip.mesh.TestLoop;
 import io.ringdaemon.gossip.mesh.security.ConnectionFailure;
+import io.ringdaemon.gossip.mesh.security.PeerCheck;
 import io.ringdaemon.gossip.mesh.security.TestCertificates;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.Wire;
@@ -64,7 +65,7 @@ class NettyRelayTest {
   }
 
   private final class Host {
-    private final NettyWire wire = new NettyWire(loop);
+    private final NettyWire wire = new NettyWire(loop, PeerCheck.ANYBODY);
     private final BlockingQueue<End> ends = new LinkedBlockingQueue<>();
     private final int port = wire.bind("127.0.0.1", 0, this::add).toCompletableFuture().join();
     private final Address address = Address.literal("127.0.0.1", port).orElseThrow();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.gossip.mesh.TestLoop;
 import io.ringdaemon.gossip.mesh.security.ConnectionFailure;
+import io.ringdaemon.gossip.mesh.security.PeerCheck;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -21,7 +22,7 @@ class NettyWireTest {
   private static final int CONNECTIONS = 50;
 
   private final TestLoop loop = new TestLoop();
-  private final NettyWire wire = new NettyWire(loop);
+  private final NettyWire wire = new NettyWire(loop, PeerCheck.ANYBODY);
   private final BlockingQueue<Caller> callers = new LinkedBlockingQueue<>();
   private final int port = wire.bind("127.0.0.1", 0, this::accept).toCompletableFuture().join();
 
