@@ -32,7 +32,11 @@ public final class BoundedRun {
      * The same as {@link #failure} for everybody's eyes, so without what the command has printed.
      */
     public String publicFailure(Duration limit) {
-      return code > 0 ? "exit code " + code : interrupted ? "interrupted" : failure(limit);
+      return switch (code) {
+        case 126 -> "exit code 126 (command can't be run)";
+        case 127 -> "exit code 127 (command not found)";
+        default -> code > 0 ? "exit code " + code : interrupted ? "interrupted" : failure(limit);
+      };
     }
 
     public String firstLine() {

@@ -16,11 +16,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class HttpCredentialsTest {
   @TempDir Path folder;
+
+  @BeforeEach
+  void everyUserCanEnterTheFolder() throws Exception {
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+  }
 
   private List<String> alerts(String mode) throws Exception {
     Path file = folder.resolve("gossip.keys");
@@ -148,5 +154,7 @@ class HttpCredentialsTest {
   void aSecretThatEveryUserCanReadIsAnAlert() throws Exception {
     assertThat(alerts("rw-r--r--")).singleElement().asString().contains("gossip.keys", "chmod o-r");
     assertThat(alerts("rw-r-----")).isEmpty();
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-x---"));
+    assertThat(alerts("rw-r--r--")).isEmpty();
   }
 }

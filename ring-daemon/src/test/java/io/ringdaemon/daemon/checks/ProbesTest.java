@@ -118,6 +118,6 @@ class ProbesTest {
   void execIsWellWhenItEndsWithZero() throws Exception {
     assertThat(ask("", "", List.of("sh", "-c", "test $RING = default"), LONG)).isEmpty();
     assertThat(ask("", "", List.of("sh", "-c", "echo disk full; exit 4"), LONG))
-        .isEqualTo("exit code 4: disk full");
+        .isEqualTo("exit code 4");
   }
 }

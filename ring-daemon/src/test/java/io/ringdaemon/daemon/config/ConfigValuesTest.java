@@ -16,6 +16,7 @@ class ConfigValuesTest {
       """
       node_name: ring-7
       data_dir: /var/lib/ring
+      data_dir_is_temporary: true
       restart_grace: 45s
       server:
         http_listen_address: 10.0.0.9
@@ -187,7 +188,7 @@ class ConfigValuesTest {
         listen_address: 10.0.0.9:9202
         allow_insecure: true
         forward_to:
-          - http://10.0.0.9:9090/api/v1/write
+          - http://10.0.0.9:9090/
         cluster_label: team
         replica_label: replica
         tenant_header: X-Tenant

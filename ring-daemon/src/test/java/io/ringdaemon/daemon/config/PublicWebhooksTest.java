@@ -21,6 +21,7 @@ class PublicWebhooksTest {
   })
   void aPathOrQueryThatEveryUserCanReadIsFound(
       String url, String mode, boolean found, @TempDir Path folder) throws IOException {
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
     Path file = folder.resolve("ring.yaml");
     Files.writeString(file, "jobs: {on_failure: [{webhook: \"%s\"}]}".formatted(url));
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));

@@ -45,11 +45,10 @@ class HookRunTest {
   }
 
   @Test
-  void aCommandHasTheEpochAndItsFirstLineIsTold() {
-    assertThat(command("echo epoch $LEADER_EPOCH; echo more"))
-        .isEqualTo(new Result(Kind.OK, "epoch 7"));
-    assertThat(command("echo no such address >&2; exit 3"))
-        .isEqualTo(new Result(Kind.FAILED, "exit code 3: no such address"));
+  void aCommandHasTheEpochAndOnlyItsExitCodeIsTold() {
+    assertThat(command("echo secret; test $LEADER_EPOCH = 7")).isEqualTo(new Result(Kind.OK, ""));
+    assertThat(command("echo secret >&2; exit 3"))
+        .isEqualTo(new Result(Kind.FAILED, "exit code 3"));
   }
 
   @Test
@@ -77,10 +76,9 @@ class HookRunTest {
 
   @Test
   @Tag("slow")
-  void whatACommandSaysIsCutAndNeverStopsIt() {
+  void whatACommandSaysNeverStopsIt() {
     Result result = command("head -c 10000000 /dev/zero | tr '\\0' x; exit 1");
-    assertThat(result.kind()).isEqualTo(Kind.FAILED);
-    assertThat(result.detail()).hasSizeLessThan(400).startsWith("exit code 1: xxx");
+    assertThat(result).isEqualTo(new Result(Kind.FAILED, "exit code 1"));
   }
 
   @Test
@@ -89,8 +87,7 @@ class HookRunTest {
         new HookConfig(
             "", List.of("/no/such/hook"), "", HookConfig.Format.AUTO, Duration.ofSeconds(30), 0);
     Result result = RealHooks.RUN.run(hook, Map.of(), EVENT);
-    assertThat(result.kind()).isEqualTo(Kind.FAILED);
-    assertThat(result.detail()).contains("/no/such/hook");
+    assertThat(result).isEqualTo(new Result(Kind.FAILED, "exit code 127 (command not found)"));
   }
 
   @Test

@@ -24,7 +24,7 @@ class HandlersUseTheQueueTest {
       Pattern.compile("(?ms)^  (?=\\w)[^(;{]*?(\\w+)\\([^;{]*\\{$(.*?)^  }");
 
   @Test
-  void onlyTheStartAndTheStopGoToTheLoopDirectly() throws IOException {
+  void onlyTheStartTheStopAndTimersGoToTheLoopDirectly() throws IOException {
     List<String> found = new ArrayList<>();
     try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -47,6 +47,7 @@ class HandlersUseTheQueueTest {
             "Drain.start",
             "Jobs.stop",
             "HaRuntime.stop",
+            "Targets.follow", // a timer, at most once a second
             "LockRuntime.stop");
   }
 }

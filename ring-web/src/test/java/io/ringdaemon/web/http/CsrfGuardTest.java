@@ -139,21 +139,16 @@ final class CsrfGuardTest {
   }
 
   @Test
-  void onlyCallersOnThisHostLearnTheOption() {
+  void aCallerOnAnotherHostLearnsWhatToDo() {
     CsrfGuard strict = CsrfGuard.onlyHosts(Set.of("ring-1"));
     Map<String, String> host = Map.of("host", "ring.example");
 
     assertThat(
             strict
-                .check(PlainHttp.request("GET", "/", host, "", "127.0.0.1"))
-                .orElseThrow()
-                .detail())
-        .contains("server.http_allowed_hosts");
-    assertThat(
-            strict
                 .check(PlainHttp.request("GET", "/", host, "", "10.0.0.7"))
                 .orElseThrow()
                 .detail())
-        .isEqualTo("This daemon doesn't answer to this host name.");
+        .contains("ring.example", "server.http_allowed_hosts")
+        .doesNotContain("ring-1");
   }
 }
