@@ -425,6 +425,15 @@ public final class SimNode {
     return member.leadership().orElseThrow();
   }
 
+  /** Whether it leaves the lead to others because of its stalls, for up to ten minutes. */
+  boolean holdsBack() {
+    long stallLevel = 0x7374616cL; // docs/dev/formats.md
+    return ring()
+        .instance(name())
+        .filter(it -> it.desc().versions().getOrDefault(stallLevel, 0L) == 2)
+        .isPresent();
+  }
+
   /** Whether it would say now that it leads. */
   public boolean leads() {
     return leadership().selfLeads(loop.nanoTime());

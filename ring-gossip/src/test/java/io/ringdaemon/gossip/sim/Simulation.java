@@ -372,6 +372,10 @@ public final class Simulation {
     network.heal();
     network.conditions(Conditions.CALM);
     running().forEach(node -> node.loop().slow(Duration.ZERO));
+    runUntil(
+        Duration.ofMinutes(11),
+        "no host holds back after its stalls",
+        () -> converged() || running().stream().noneMatch(SimNode::holdsBack));
     runUntil(Duration.ofMinutes(3), "converged at the end", this::converged);
     runFor(Duration.ofSeconds(10)); // a leader whose epoch another used too claims once more
     runUntil(Duration.ofMinutes(1), "converged again", this::converged);

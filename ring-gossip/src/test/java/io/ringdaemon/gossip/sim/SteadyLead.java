@@ -69,6 +69,7 @@ final class SteadyLead {
                 || node.loop().frozen()
                 || node.loop().slowed()
                 || node.disk().broken()
+                || node.holdsBack()
                 || !node.staying();
       }
     }
