@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Knows which servers still fetch one list of targets. Each daemon watches its own server, and
- * announces the result in its instance (docs/dev/formats.md, "Components of versions").
+ * announces the result in its instance (docs/dev/formats.md).
  *
  * <p>A server has stopped when it has missed three refreshes, and has been silent for at least
  * three minutes. It then loses its targets, but only while another server fetches the list.
