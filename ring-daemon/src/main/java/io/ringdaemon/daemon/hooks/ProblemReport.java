@@ -56,11 +56,15 @@ record ProblemReport(
     away.addAll(planned);
     boolean isDeputy = isDeputy(now);
     boolean lacksLeader = lacksLeader(now);
+    // Hosts that stall are suspected again and again. One that really fails is soon down.
+    boolean explainsSuspects =
+        list.problems().anyMatch(it -> it.finding().code() == ProblemCode.HOST_STALLING);
     Map<Key, ProblemReport> reports = new LinkedHashMap<>();
     for (Problem problem : list.problems().filter(it -> it.finding().isWarning()).toList()) {
       Finding finding = problem.finding();
       boolean isOurs =
           !isConsequence(finding, away, planned)
+              && !(explainsSuspects && finding.code() == ProblemCode.HOST_SUSPECT)
               && !(lacksLeader && repeatsMissingLeader(problem))
               && (finding.code().scope() == ProblemCode.Scope.NODE
                   || ledRing(now, problem).map(RingStatus::selfLeads).orElse(isDeputy));
