@@ -33,29 +33,29 @@
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
     <netty.version>4.2.22.Final</netty.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <scalecube.version>2.7.10</scalecube.version>
-    <reactor.version>3.8.8</reactor.version>
+    <reactor.version>3.9.1</reactor.version>
     <slf4j.version>2.0.20</slf4j.version>
     <picocli.version>4.7.7</picocli.version>
-    <jmustache.version>1.16</jmustache.version>
+    <jmustache.version>1.17</jmustache.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>3.3.1</jackson.version>
-    <snakeyaml.version>3.0.1</snakeyaml.version>
-    <prometheus.version>1.8.0</prometheus.version>
+    <snakeyaml.version>3.2</snakeyaml.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <commonmark.version>0.33.0</commonmark.version>
-    <jte.version>3.2.3</jte.version>
+    <jte.version>3.2.5</jte.version>
     <jetcd.version>0.8.7</jetcd.version>
     <!-- jetcd's parts want several versions, none of them later than these. -->
     <grpc.version>1.86.0</grpc.version>
-    <guava.version>33.6.0-jre</guava.version>
+    <guava.version>33.8.0-jre</guava.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <consulapi.version>1.4.5</consulapi.version>
-    <jsonschema.version>3.0.8</jsonschema.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <jsonschema.version>3.0.9</jsonschema.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
@@ -365,7 +365,7 @@
       <dependency>
         <groupId>com.google.jimfs</groupId>
         <artifactId>jimfs</artifactId>
-        <version>1.3.1</version>
+        <version>1.3.2</version>
       </dependency>
       <dependency>
         <groupId>org.awaitility</groupId>
@@ -397,12 +397,12 @@
       <dependency>
         <groupId>com.microsoft.playwright</groupId>
         <artifactId>playwright</artifactId>
-        <version>1.62.0</version>
+        <version>1.66.1</version>
       </dependency>
       <dependency>
         <groupId>com.deque.html.axe-core</groupId>
         <artifactId>playwright</artifactId>
-        <version>4.10.2</version>
+        <version>4.11.3</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>
@@ -419,9 +419,9 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protoc>${protobuf.version}</protoc>
           </configuration>
         </plugin>
         <plugin>
@@ -488,7 +488,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <forkCount>${test.forks}</forkCount>
             <excludedGroups>${excludedGroups}</excludedGroups>
@@ -507,7 +507,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <groups>${it.groups}</groups>
             <excludedGroups>${it.excluded}</excludedGroups>
@@ -535,18 +535,18 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <!-- Sources and documentation of the client library, in the profile "release" of its modules. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <id>sources</id>
@@ -580,7 +580,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -631,7 +631,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>rules</id>
@@ -645,7 +645,7 @@
                   <message>ring-daemon builds with JDK 17 or newer; set JAVA_HOME to one.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence/>
                 <bannedDependencies>
@@ -720,14 +720,14 @@
         <module>clients/spring</module>
       </modules>
     </profile>
-    <!-- The formatter that runs on 17 refuses JVMs from 25 on; the format is checked with 17. -->
+    <!-- The last formatter that runs on 17 refuses JVMs from 25 on. This one gives the same format. -->
     <profile>
       <id>newer-jdk</id>
       <activation>
         <jdk>[25,)</jdk>
       </activation>
       <properties>
-        <spotless.check.skip>true</spotless.check.skip>
+        <googlejavaformat.version>1.30.0</googlejavaformat.version>
       </properties>
     </profile>
   </profiles>

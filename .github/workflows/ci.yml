@@ -22,13 +22,17 @@ jobs:
       image: debian:12
       options: --privileged --init # tests make network namespaces and mounts
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git openjdk-17-jdk-headless
       - uses: actions/checkout@v4
         with: {fetch-depth: 0} # earlier releases are built from the history
+      - run: .ci/install-maven
+      - uses: actions/setup-node@v4
+        with: {node-version: 26}
+      - uses: actions/setup-python@v5 # reads .python-version
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: 25}
       - uses: actions/setup-go@v5
-        with: {go-version: "1.26", check-latest: true, cache: false}
+        with: {go-version: "1.27", check-latest: true, cache: false}
       - uses: actions/cache@v4
         with:
           path: ~/.cache/ring-daemon/partners
@@ -49,9 +53,13 @@ jobs:
       image: debian:12
       options: --privileged # the image's archive of classes is made in a mount namespace
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends binutils ca-certificates git maven openjdk-17-jdk-headless python3-venv
+      - run: apt-get update && apt-get install -y --no-install-recommends binutils ca-certificates curl git openjdk-17-jdk-headless python3-venv
       - uses: actions/checkout@v4
         with: {fetch-depth: 0}
+      - run: .ci/install-maven
+      - uses: actions/setup-node@v4
+        with: {node-version: 26}
+      - uses: actions/setup-python@v5 # reads .python-version
       - run: |
           git config --global --add safe.directory '*'
           scripts/dev/release "$GITHUB_REF_NAME"

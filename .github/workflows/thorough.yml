@@ -30,16 +30,20 @@ jobs:
     steps:
       - run: >-
           apt-get update && apt-get install -y --no-install-recommends
-          ca-certificates git maven openjdk-17-jdk-headless ${{ matrix.packages }}
+          ca-certificates curl git openjdk-17-jdk-headless ${{ matrix.packages }}
       - uses: actions/checkout@v4
         with: {fetch-depth: 0} # earlier releases are built from the history
+      - run: .ci/install-maven
+      - uses: actions/setup-node@v4
+        with: {node-version: 26}
+      - uses: actions/setup-python@v5 # reads .python-version
       - if: matrix.part == 'jdks'
         uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: 25}
       - if: matrix.part == 'jdks'
         run: ln -s "$JAVA_HOME" /usr/lib/jvm/temurin-25
       - uses: actions/setup-go@v5
-        with: {go-version: "1.26", check-latest: true, cache: false}
+        with: {go-version: "1.27", check-latest: true, cache: false}
       - run: |
           git config --global --add safe.directory '*'
           .ci/install

@@ -1,3 +1,3 @@
 module ring-daemon.local/ringdaemon
 
-go 1.22
+go 1.27

@@ -7,7 +7,7 @@ import itertools
 import math
 import time
 from collections.abc import Callable
-from typing import Any
+from typing import Any, Self
 
 from ._calls import _Function
 from ._checks import _check_function, _check_name, _checked_list
@@ -67,13 +67,13 @@ class FakePool:
         _announce_fake("FakePool", "leads, and holds every item that it grants")
         self._grants = _FakeGrants(function)
 
-    def __enter__(self) -> FakePool:  # noqa: PYI034 - typing.Self needs Python 3.11
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *exception: object) -> None:
         self.close()
 
-    async def __aenter__(self) -> FakePool:  # noqa: PYI034
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *exception: object) -> None:
@@ -136,13 +136,13 @@ class FakeElection:
         self._name = name
         self._grants = _FakeGrants(function)
 
-    def __enter__(self) -> FakeElection:  # noqa: PYI034 - typing.Self needs Python 3.11
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *exception: object) -> None:
         self.close()
 
-    async def __aenter__(self) -> FakeElection:  # noqa: PYI034
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *exception: object) -> None:

@@ -8,7 +8,7 @@ import os
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
-from typing import Any
+from typing import Any, Self
 
 from ._calls import _Function
 from ._checks import _check_labels, _check_listener, _check_name, _check_number, _check_placement
@@ -57,7 +57,7 @@ class FakeRing:
         self._listeners: dict[_Follower, _Listener] = {}
         self._election = _FakeRingElection(self._changed)
 
-    def __enter__(self) -> FakeRing:  # noqa: PYI034 - typing.Self needs Python 3.11
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *exception: object) -> None:

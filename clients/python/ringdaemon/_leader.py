@@ -7,7 +7,7 @@ import json
 import math
 import time
 from collections.abc import Callable
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, Self
 
 from ._calls import _Function
 from ._checks import _check_function, _check_listener, _check_name
@@ -57,10 +57,10 @@ class Leader(Worker):
         self._participant = _candidate(election, function, new_id, lambda id, _: _HttpPoolLink(daemon, "elections", election, id, fields), stopping, _blocking)
         self._participant.start_alone()
 
-    def __enter__(self) -> Leader:  # noqa: PYI034 - typing.Self needs Python 3.11
+    def __enter__(self) -> Self:
         return self
 
-    async def __aenter__(self) -> Leader:  # noqa: PYI034
+    async def __aenter__(self) -> Self:
         return self
 
     def held(self) -> bool:

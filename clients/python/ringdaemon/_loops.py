@@ -6,8 +6,8 @@ import asyncio
 import concurrent.futures
 import contextlib
 import contextvars
-from collections.abc import Callable, Generator
-from typing import TYPE_CHECKING, Any, Coroutine, TypeVar
+from collections.abc import Callable, Coroutine, Generator
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from ._errors import _logger
 from ._forks import _Process, _spawn

@@ -19,7 +19,7 @@ def _check_owner(connected: socket.socket, timeout: float) -> None:
     deadline, pause = time.monotonic() + timeout, 0.001
     while (user := _user_of_peer(connected)) == _NOT_ACCEPTED:
         if time.monotonic() > deadline:
-            raise socket.timeout("timed out")
+            raise TimeoutError("timed out")
         time.sleep(pause)
         pause = min(2 * pause, 0.1)
     if user not in _users_of_daemons():

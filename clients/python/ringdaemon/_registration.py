@@ -9,7 +9,7 @@ import re
 import threading
 import time
 from collections.abc import AsyncIterator, Callable
-from typing import Any, cast
+from typing import Any, Self, cast
 
 from ._calls import _Function
 from ._checks import _check_listener, _check_seconds
@@ -91,14 +91,14 @@ class Registration:
         if _serves and self._sharing:
             self._sharing.serve()
 
-    def __enter__(self) -> Registration:  # noqa: PYI034 - typing.Self needs Python 3.11
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *exception: object) -> None:
         if self._process.is_current():
             self.leave()
 
-    async def __aenter__(self) -> Registration:  # noqa: PYI034
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *exception: object) -> None:

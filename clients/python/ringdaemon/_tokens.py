@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import re
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator
@@ -46,7 +47,7 @@ class Ranges:
 
     def __sub__(self, other: Ranges) -> Ranges:
         bounds = sorted({*self._bounds, *other._bounds})
-        return Ranges((first, end - 1) for first, end in zip(bounds, bounds[1:]) if first in self and first not in other)
+        return Ranges((first, end - 1) for first, end in itertools.pairwise(bounds) if first in self and first not in other)
 
     def __bool__(self) -> bool:
         return bool(self._bounds)

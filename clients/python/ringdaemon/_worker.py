@@ -6,7 +6,7 @@ import contextlib
 import socket
 import threading
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any
+from typing import Any, Self
 
 from ._calls import _Function, _is_async
 from ._checks import _check_function, _check_name, _check_number, _check_seconds, _checked_list
@@ -74,14 +74,14 @@ class Worker:
         """Why the last request has failed, why this process takes no part, or what keeps it from leading, such as a drained host; otherwise empty."""
         return self._participant.problem
 
-    def __enter__(self) -> Worker:  # noqa: PYI034 - typing.Self needs Python 3.11
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *exception: object) -> None:
         if not self._participant.is_barred():
             self.leave()
 
-    async def __aenter__(self) -> Worker:  # noqa: PYI034
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *exception: object) -> None:

@@ -12,7 +12,7 @@ import threading
 import time
 import urllib.parse
 from collections.abc import Callable
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta, timezone
 from typing import Any
 from unittest import mock
 
@@ -34,7 +34,7 @@ from .test_ringdaemon import (
     work_while_held,
 )
 
-NINE = datetime(2026, 1, 1, 9, tzinfo=timezone.utc)
+NINE = datetime(2026, 1, 1, 9, tzinfo=UTC)
 SIGNAL_IN_ANOTHER_THREAD = """
 import signal, threading, ringdaemon
 
@@ -226,9 +226,9 @@ class Once(HttpCase):
             ("next needs a time zone", {"due": NINE, "next": NINE.replace(year=2027, tzinfo=None)}),
             ("must be a datetime", {"due": NINE.timestamp()}),
             ("must be a datetime", {"due": NINE.date()}),
-            ("seconds and milliseconds", {"due": datetime.fromtimestamp(NINE.timestamp() / 1000, timezone.utc)}),
-            ("check the clock", {"due": datetime.fromtimestamp(0, timezone.utc)}),
-            ("check the clock", {"due": NINE, "next": datetime.max.replace(tzinfo=timezone.utc)}),
+            ("seconds and milliseconds", {"due": datetime.fromtimestamp(NINE.timestamp() / 1000, UTC)}),
+            ("check the clock", {"due": datetime.fromtimestamp(0, UTC)}),
+            ("check the clock", {"due": NINE, "next": datetime.max.replace(tzinfo=UTC)}),
             ("next needs due", {"next": NINE}),
             ("later than due", {"due": NINE, "next": NINE}),
             ("application must be a str", {"application": 7}),
@@ -374,7 +374,7 @@ class Fakes(Case):
             "period": lambda every: jobs.once("report", int, int(every)),
             "turn": turn,
             "due": due,
-            "millis": lambda value: jobs.once("report", int, 60, due=datetime.fromtimestamp(int(value) / 1000, timezone.utc)),
+            "millis": lambda value: jobs.once("report", int, 60, due=datetime.fromtimestamp(int(value) / 1000, UTC)),
         }
         lines = (PROJECT.parents[1] / "ring-core/src/test/resources/client/fakes.txt").read_text(encoding="utf-8").splitlines()
         cases = [words for words in map(str.split, lines) if words and words[0] != "#" and words[1] in kinds]

@@ -65,7 +65,7 @@ class Routing(Case):
                 self.route(remote, timeout=0.1)
 
     def test_it_repeats_a_call_that_may_have_been_executed_only_if_it_is_idempotent(self) -> None:
-        after_handled_refusal = socket.timeout()
+        after_handled_refusal = TimeoutError()
         after_handled_refusal.__context__ = ConnectionRefusedError()
         for error in ConnectionResetError(), http.client.IncompleteRead(b""), after_handled_refusal:
             self.assertRaises(type(error), self.route, mock.Mock(side_effect=[error, "again"]))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 import ringdaemon
 
@@ -11,7 +11,7 @@ import ringdaemon
 def hourly(jobs: ringdaemon.FakeJobs) -> bool:
     if jobs.once("report", print, every=3600) is True:
         return False
-    return ringdaemon.once("report", lambda: ringdaemon.once_epoch() + 1, every=3600, due=datetime.now(timezone.utc), application="shop")
+    return ringdaemon.once("report", lambda: ringdaemon.once_epoch() + 1, every=3600, due=datetime.now(UTC), application="shop")
 
 
 def pause(term: ringdaemon.Term) -> bool:

@@ -8,7 +8,7 @@ import multiprocessing
 import os
 import unittest
 from collections.abc import Callable, Iterable
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from multiprocessing.connection import Connection
 from typing import Any, TypeVar
 from unittest import mock
@@ -55,7 +55,7 @@ class Verbs(WithDaemon):
         def once(minutes: int) -> bool:
             return ringdaemon.once(self.name, lambda: epochs.append(ringdaemon.once_epoch()), 300, due=first + timedelta(minutes=minutes))
 
-        first = datetime.now(timezone.utc) - timedelta(hours=1)
+        first = datetime.now(UTC) - timedelta(hours=1)
         with self.assertLogs("ringdaemon", "WARNING") as logs:
             self.assertEqual([once(minutes) for minutes in (0, 0, 1, 5)], [True, False, False, True])
         self.assertEqual(["is skipped" in line for line in logs.output], [True, True], "asked again, and too near")

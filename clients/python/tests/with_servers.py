@@ -122,7 +122,7 @@ def faults(journal: list[Entry]) -> Iterator[str]:
         if not end or (begin.event, end.event) != ("begin", "end") or begin[1:3] != end[1:3]:
             yield f"a step was cut in half, or has met another: {begin}, {end}"
             break
-    for before, after in zip(steps, steps[1:]):
+    for before, after in itertools.pairwise(steps):
         if after.epoch < before.epoch or (after.epoch == before.epoch and after.process != before.process):
             yield f"an epoch has gone back, or has two processes: {before}, {after}"
         if after.time - before.time > MAX_REST:

@@ -12,7 +12,7 @@ RingClient follows a ring without joining it. work() takes items of a pool, each
 function in one process at a time, and once() in one process for each period. All functions may be async.
 FakeRing, FakePool, FakeElection and FakeJobs replace the daemons in unit tests. Problems go to the logger "ringdaemon".
 
-Standard library only, Python 3.8 or newer. docs/client-protocol.md describes the protocol and the rules.
+Standard library only, Python 3.11 or newer. docs/client-protocol.md describes the protocol and the rules.
 """
 
 from __future__ import annotations
@@ -53,11 +53,11 @@ import weakref
 from array import array
 from bisect import bisect_left, bisect_right
 from collections import Counter
-from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterable, Iterator, Mapping, MutableSequence, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Generator, Iterable, Iterator, Mapping, MutableSequence, Sequence
 from datetime import datetime
 from operator import attrgetter
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, Coroutine, Generic, NamedTuple, Protocol, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Generic, NamedTuple, Protocol, Self, TypeVar, cast
 
 __all__ = [
     "CIRCLE",
@@ -902,7 +902,7 @@ def _check_owner(connected: socket.socket, timeout: float) -> None:
     deadline, pause = time.monotonic() + timeout, 0.001
     while (user := _user_of_peer(connected)) == _NOT_ACCEPTED:
         if time.monotonic() > deadline:
-            raise socket.timeout("timed out")
+            raise TimeoutError("timed out")
         time.sleep(pause)
         pause = min(2 * pause, 0.1)
     if user not in _users_of_daemons():
@@ -2372,13 +2372,13 @@ class FakePool:
         _announce_fake("FakePool", "leads, and holds every item that it grants")
         self._grants = _FakeGrants(function)
 
-    def __enter__(self) -> FakePool:  # noqa: PYI034 - typing.Self needs Python 3.11
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *exception: object) -> None:
         self.close()
 
-    async def __aenter__(self) -> FakePool:  # noqa: PYI034
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *exception: object) -> None:
@@ -2441,13 +2441,13 @@ class FakeElection:
         self._name = name
         self._grants = _FakeGrants(function)
 
-    def __enter__(self) -> FakeElection:  # noqa: PYI034 - typing.Self needs Python 3.11
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *exception: object) -> None:
         self.close()
 
-    async def __aenter__(self) -> FakeElection:  # noqa: PYI034
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *exception: object) -> None:
@@ -2599,7 +2599,7 @@ class Ranges:
 
     def __sub__(self, other: Ranges) -> Ranges:
         bounds = sorted({*self._bounds, *other._bounds})
-        return Ranges((first, end - 1) for first, end in zip(bounds, bounds[1:]) if first in self and first not in other)
+        return Ranges((first, end - 1) for first, end in itertools.pairwise(bounds) if first in self and first not in other)
 
     def __bool__(self) -> bool:
         return bool(self._bounds)
@@ -4127,14 +4127,14 @@ class Worker:
         """Why the last request has failed, why this process takes no part, or what keeps it from leading, such as a drained host; otherwise empty."""
         return self._participant.problem
 
-    def __enter__(self) -> Worker:  # noqa: PYI034 - typing.Self needs Python 3.11
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *exception: object) -> None:
         if not self._participant.is_barred():
             self.leave()
 
-    async def __aenter__(self) -> Worker:  # noqa: PYI034
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *exception: object) -> None:
@@ -4300,10 +4300,10 @@ class Leader(Worker):
         self._participant = _candidate(election, function, new_id, lambda id, _: _HttpPoolLink(daemon, "elections", election, id, fields), stopping, _blocking)
         self._participant.start_alone()
 
-    def __enter__(self) -> Leader:  # noqa: PYI034 - typing.Self needs Python 3.11
+    def __enter__(self) -> Self:
         return self
 
-    async def __aenter__(self) -> Leader:  # noqa: PYI034
+    async def __aenter__(self) -> Self:
         return self
 
     def held(self) -> bool:
@@ -4735,14 +4735,14 @@ class Registration:
         if _serves and self._sharing:
             self._sharing.serve()
 
-    def __enter__(self) -> Registration:  # noqa: PYI034 - typing.Self needs Python 3.11
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *exception: object) -> None:
         if self._process.is_current():
             self.leave()
 
-    async def __aenter__(self) -> Registration:  # noqa: PYI034
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *exception: object) -> None:
@@ -5197,7 +5197,7 @@ class FakeRing:
         self._listeners: dict[_Follower, _Listener] = {}
         self._election = _FakeRingElection(self._changed)
 
-    def __enter__(self) -> FakeRing:  # noqa: PYI034 - typing.Self needs Python 3.11
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *exception: object) -> None:

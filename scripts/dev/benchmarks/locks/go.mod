@@ -1,3 +1,3 @@
 module ring-daemon.test/bench-locks
 
-go 1.25.0
+go 1.27

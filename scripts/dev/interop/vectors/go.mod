@@ -1,6 +1,6 @@
 module ring-daemon.test/vectors
 
-go 1.25.0
+go 1.27
 
 replace github.com/hashicorp/memberlist => github.com/grafana/memberlist v0.3.1-0.20251126142931-6f9f62ab6f86
 

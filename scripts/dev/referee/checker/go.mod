@@ -1,5 +1,5 @@
 module ring-daemon.test/checker
 
-go 1.25.0
+go 1.27
 
 require github.com/anishathalye/porcupine v1.3.1

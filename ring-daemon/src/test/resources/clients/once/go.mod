@@ -1,6 +1,6 @@
 module once
 
-go 1.22
+go 1.27
 
 require ring-daemon.local/ringdaemon v0.0.0
 

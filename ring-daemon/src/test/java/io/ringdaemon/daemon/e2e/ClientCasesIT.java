@@ -46,7 +46,7 @@ class ClientCasesIT {
         project.resolve("go.mod"),
         """
         module example
-        go 1.22
+        go 1.27
         require ring-daemon.local/ringdaemon v0.0.0
         replace ring-daemon.local/ringdaemon => "%s"
         """
