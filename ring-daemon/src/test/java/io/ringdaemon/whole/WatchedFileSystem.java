@@ -254,8 +254,8 @@ final class WatchedFileSystem extends FileSystem {
     }
 
     @Override
-    public FileStore getFileStore(Path path) {
-      throw unused();
+    public FileStore getFileStore(Path path) throws IOException {
+      return Files.getFileStore(raw(path));
     }
 
     @Override

@@ -9,13 +9,16 @@ import java.util.SplittableRandom;
 
 /**
  * Space in the data directory that is given up when the disk is full, so that a small file can
- * still be replaced. It is taken again at the next start.
+ * still be replaced. It is taken again once the disk has room.
  *
  * <p><b>Threading:</b> created off the loop, then any thread.
  */
 public final class Reserve {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final int BYTES = 256 << 10;
+
+  /** Much more than all reserves together, so that the space that they gave up doesn't count. */
+  private static final long ROOM = 16 << 20;
 
   private final DataDir dir;
   private final Path file;
@@ -26,14 +29,32 @@ public final class Reserve {
     this.dir = dir;
     this.file = dir.resolve(name + ".reserve");
     if (dir.trouble().isEmpty() && FileFacts.size(file) < BYTES) {
-      byte[] filling = new byte[BYTES];
-      new SplittableRandom(1).nextBytes(filling); // a file system may compress zeros
       try {
-        Files.deleteIfExists(file);
-        Files.write(file, filling, StandardOpenOption.CREATE_NEW);
+        fill();
       } catch (IOException full) {
         LOG.log(Level.WARNING, "No space is reserved for {0}: {1}", name, DataDir.text(full));
       }
+    }
+  }
+
+  private void fill() throws IOException {
+    byte[] filling = new byte[BYTES];
+    new SplittableRandom(1).nextBytes(filling); // a file system may compress zeros
+    Files.deleteIfExists(file);
+    Files.write(file, filling, StandardOpenOption.CREATE_NEW);
+  }
+
+  /** Takes the space again if it was freed, and the disk has room. A failure changes nothing. */
+  void renew() {
+    if (released) {
+      var unused =
+          dir.run(
+              () -> {
+                if (Files.getFileStore(file.getParent()).getUsableSpace() >= ROOM) {
+                  fill();
+                  released = false;
+                }
+              });
     }
   }
 

@@ -390,6 +390,7 @@ public final class ValueFile<V> {
     }
     long age = world.now().toEpochMilli() - header.written();
     if (failure.isEmpty() && Math.abs(age) < REWRITE_INTERVAL.toMillis()) {
+      reserve.ifPresent(Reserve::renew);
       FileTime now = FileTime.from(world.now());
       dir.run(
               () -> {

@@ -240,7 +240,7 @@ final class JobProblems {
               "disk full",
               "Jobs couldn't be saved, so the space reserved for them is used up.",
               "None begins unless the leader, or with voters a majority, can save it.",
-              "Free space in data_dir, and restart the daemon."));
+              "Free at least 16 MiB in data_dir."));
     }
     ring.member()
         .flatMap(JobMember::obstacle)
