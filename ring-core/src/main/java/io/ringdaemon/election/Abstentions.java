@@ -11,7 +11,15 @@ import java.util.Optional;
  * compared. Pure, confined to the loop. <b>Bounds:</b> those of the record.
  */
 final class Abstentions {
-  private record Received(Abstention abstention, long arrived) {}
+  /**
+   * {@code waitsSince}: when the first of the abstentions arrived that have followed each other.
+   */
+  private record Received(Abstention abstention, long arrived, long waitsSince) {
+    boolean lasts(long nanoTime) {
+      return nanoTime - arrived
+          < Duration.ofMillis(abstention.until() - abstention.since()).toNanos();
+    }
+  }
 
   private final Map<String, Received> received = new HashMap<>();
 
@@ -23,7 +31,8 @@ final class Abstentions {
             (id, abstention) -> {
               Received known = received.get(id);
               if (known == null || !known.abstention.equals(abstention)) {
-                received.put(id, new Received(abstention, nanoTime));
+                long since = known != null && known.lasts(nanoTime) ? known.waitsSince : nanoTime;
+                received.put(id, new Received(abstention, nanoTime, since));
               }
             });
     received.keySet().retainAll(record.abstentions().keySet());
@@ -37,7 +46,6 @@ final class Abstentions {
     }
     Abstention abstention = known.abstention;
     long age = view.nanoTime() - known.arrived;
-    long lasts = Duration.ofMillis(abstention.until() - abstention.since()).toNanos();
     // Only the holder of the latest claim can have been asked to resign. Others wait only for a
     // moment, because the owner of the lowest token would otherwise take the lead back at once.
     boolean resigned =
@@ -47,14 +55,18 @@ final class Abstentions {
             .isPresent();
     boolean replaced =
         abstention.epoch() > 0 && !resigned && age >= Eligibility.PROBATION.toNanos();
-    return replaced || age >= lasts ? Optional.empty() : Optional.of(abstention);
+    return replaced || !known.lasts(view.nanoTime()) ? Optional.empty() : Optional.of(abstention);
   }
 
-  /** Whether an instance has offered to lead if nobody else can, and others have had a moment. */
+  /**
+   * Whether an instance has offered to lead if nobody else can, and others have had a moment. After
+   * each further stall it needs only a tick, in which it hears of any new claim.
+   */
   boolean isLastResort(String id, ElectionView view) {
     Received known = received.get(id);
     return known != null
         && of(id, view).filter(Abstention::lastResort).isPresent()
-        && view.nanoTime() - known.arrived >= Eligibility.SHORT_PROBATION.toNanos();
+        && view.nanoTime() - known.waitsSince >= Eligibility.SHORT_PROBATION.toNanos()
+        && view.nanoTime() - known.arrived >= Election.TICK.toNanos();
   }
 }

@@ -119,6 +119,26 @@ final class Eligibility {
         : Optional.empty();
   }
 
+  /** Whether this node could take over from a host in trouble. */
+  boolean canStandIn(ElectionView view) {
+    return hiddenObstacle(view).isEmpty()
+        && view.ring().instance(selfId).filter(standings(view)::canStandIn).isPresent();
+  }
+
+  /** Whether a leader that has stalled would be replaced by a better one. */
+  boolean hasStandIn(ElectionView view) {
+    Standings standings = standings(view);
+    return electorate(view).hasAny(it -> !it.id().equals(selfId) && standings.canStandIn(it));
+  }
+
+  /**
+   * Whether this node waits until a suspected leader that keeps stalling is declared dead. Unless
+   * it would be a better leader, the two would replace each other in turn.
+   */
+  boolean waitsFor(Instance leader, ElectionView view) {
+    return StallLevel.of(leader) != StallLevel.STEADY && !canStandIn(view);
+  }
+
   private boolean mayLead(ElectionView view) {
     return view.ring()
         .instance(selfId)
@@ -135,9 +155,9 @@ final class Eligibility {
       return obstacle(Obstacle.Kind.HEARTBEAT_REFUSED, "the store did not take its last heartbeat");
     }
     boolean failing = view.ring().instance(selfId).filter(Electorate::mayTakeCare).isPresent();
-    // A blocked instance is on this side too, and doesn't lead.
+    // An instance that has given way is on this side too, and doesn't lead.
     int visible =
-        electorate(view).blocked() + (failing ? electorate.reachable() : electorate.visible());
+        failing ? electorate(view).reachable() : electorate(view).visible() + electorate.givenWay();
     return minVisible > 0 && visible < minVisible
         ? obstacle(
             Obstacle.Kind.TOO_FEW_VISIBLE,

@@ -107,11 +107,11 @@ public final class Leadership {
   }
 
   /**
-   * Whether this node's lead is neither confirmed nor lost. The voters or the store decide that
-   * within seconds, and listeners hear of it. Never true without them, because nobody can be asked.
+   * Whether this node's lead is neither confirmed nor lost. That is decided within seconds, and
+   * listeners hear of it.
    */
   public boolean isLapsed(long nanoTime) {
-    return isClaimedBySelf() && !selfLeads(nanoTime) && strength().equals("strong");
+    return isClaimedBySelf() && !selfLeads(nanoTime);
   }
 
   /** The highest epoch seen, even if its leader is gone; 0 if there never was a leader. */

@@ -46,6 +46,12 @@ final class StallBudget {
 
   private static final int MAX_NAMES = 5;
 
+  /**
+   * A <i>pause</i> is a stall that can cost the lead by itself. So many deserve a warning even
+   * within the budget, if each follows the one before within the window.
+   */
+  private static final int MANY_PAUSES = 5;
+
   private record Stall(long endedAt, long length) {}
 
   /** The level that follows from the stalls, with limits that are multiplied by a factor. */
@@ -80,6 +86,8 @@ final class StallBudget {
   private final Scale forLead;
   private final Scale forWarning = new Scale(1);
   private long lastTick;
+  private long lastPause;
+  private int pauses; // in a row, up to MANY_PAUSES
   private long ranOverBudget; // without the stalls; 0 while it is within the budget
   private @Nullable Long lostLeadAt; // to a stall, within its budget
   private @Nullable Long holdsBackSince;
@@ -97,6 +105,13 @@ final class StallBudget {
         late > SilenceClock.TOLERANCE.toNanos() && due - startedAt > START.toNanos();
     if (hasStalled) {
       stalls.addLast(new Stall(now, late));
+    }
+    if (now - lastPause > WINDOW.toNanos()) {
+      pauses = 0;
+    }
+    if (hasStalled && now - lastTick > DisruptionDetector.MAX_PAUSE.toNanos()) {
+      pauses = Math.min(pauses + 1, MANY_PAUSES);
+      lastPause = now;
     }
     while (!stalls.isEmpty() && now - stalls.getFirst().endedAt > WINDOW.toNanos()) {
       stalls.removeFirst();
@@ -154,7 +169,7 @@ final class StallBudget {
 
   /** Whether operators should hear of this daemon's stalls. */
   boolean deservesWarning() {
-    return forWarning.level == StallLevel.OVER_BUDGET;
+    return forWarning.level == StallLevel.OVER_BUDGET || pauses == MANY_PAUSES;
   }
 
   /** Whether this daemon, if it leads, should hand over to a STEADY one. */
@@ -165,7 +180,7 @@ final class StallBudget {
   /** What to tell the operator about the instances that are over their budget. */
   static String alert(List<String> ids) {
     String names = String.join(", ", ids.subList(0, Math.min(ids.size(), MAX_NAMES)));
-    return "Hosts that keep stalling: %s%s. They stood still for more than %d s within %d s, so a steadier host may get the lead. Look for swapping, a CPU limit or overload there. This ends after about %d s without stalls."
+    return "Hosts that keep stalling: %s%s. They stood still for more than %d s within %d s, or again and again for a second, so a steadier host may get the lead. Look for swapping, a CPU limit or overload there. This ends after about %d s without stalls."
         .formatted(
             names,
             ids.size() > MAX_NAMES ? " and %d more".formatted(ids.size() - MAX_NAMES) : "",

@@ -119,6 +119,19 @@ final class Standings {
         .orElseGet(() -> hasSteadierThan(level));
   }
 
+  /**
+   * Whether an instance can take over from a host in trouble: it is a steady candidate that may
+   * lead, or will after a short wait.
+   */
+  boolean canStandIn(Instance instance) {
+    return Electorate.isCandidate(instance)
+        && StallLevel.of(instance) == StallLevel.STEADY
+        && switch (byItself(instance)) {
+          case READY, LAST_RESORT, ON_PROBATION, RECOVERING -> true;
+          case STALLING, SKIPPED, RESIGNED, ABSTAINING, WITHOUT_VOTERS, BARRED -> false;
+        };
+  }
+
   boolean hasSteadierThan(StallLevel level) {
     return electorate.hasAny(it -> isAvailable(it) && StallLevel.of(it).compareTo(level) < 0);
   }

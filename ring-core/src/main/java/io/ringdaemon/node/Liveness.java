@@ -80,9 +80,12 @@ public interface Liveness {
     return Optional.empty();
   }
 
-  /** The nodes that answer, but can't call anybody. This is no stable API. */
-  default BlockedCalls blockedCalls() {
-    return BlockedCalls.NONE;
+  /**
+   * Why this node is behind a one-way firewall; empty if it isn't. Its messages arrive, but those
+   * of applications may not. This is no stable API.
+   */
+  default Optional<String> oneWay() {
+    return Optional.empty();
   }
 
   /**

@@ -7,6 +7,7 @@ import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceDesc.Origin;
 import io.ringdaemon.model.InstanceDesc.ReadOnly;
 import io.ringdaemon.model.InstanceState;
+import io.ringdaemon.ring.KeyTakers;
 import io.ringdaemon.time.Loop;
 import java.time.Duration;
 import java.util.Comparator;
@@ -81,6 +82,7 @@ final class LocalRegistration {
   private RegistrationRequest request; // of the process that serves best, or else of the last one
   private HandoverProgress handover = HandoverProgress.UNKNOWN;
   private State state = State.NEW;
+  private String firewall = ""; // why it has given up its keys to the instances of other hosts
   private boolean repairPaused; // the entry was restored within the last REPAIR_INTERVAL
   private Loop.Timer removal = () -> {};
 
@@ -225,6 +227,16 @@ final class LocalRegistration {
     }
   }
 
+  /** See {@link io.ringdaemon.node.Liveness#oneWay}. Must be called regularly. */
+  void onFirewall(Optional<String> oneWay) {
+    String now =
+        oneWay.filter(any -> KeyTakers.existBeside(host.self.name(), ring.ring())).orElse("");
+    if (!now.equals(firewall)) {
+      firewall = now;
+      update();
+    }
+  }
+
   /** Must be called after each change of the ring. Gives way, or restores the entry. */
   void check() {
     if (!keepsId() || repairPaused || isWritten()) {
@@ -324,8 +336,8 @@ final class LocalRegistration {
   }
 
   private InstanceDesc wanted() {
-    String failing =
-        isExpired() ? NOT_RENEWED : host.problem.isEmpty() ? request.failing() : host.problem;
+    String own = request.failing().isEmpty() ? firewall : request.failing();
+    String failing = isExpired() ? NOT_RENEWED : host.problem.isEmpty() ? own : host.problem;
     return InstanceDesc.of(request.id(), request.address(), "")
         .withState(wasActive && awaitsProcesses() ? InstanceState.ACTIVE : request.state())
         .withRegistered(request.process().registeredMillis() / 1_000)

@@ -489,6 +489,7 @@ public final class Registrar {
 
   private void sweep() {
     updateHostProblem();
+    registrations().forEach(one -> one.onFirewall(liveness.oneWay()));
     Set<Name> remnants = keptRemnants();
     for (ApplicationRing ring : List.copyOf(rings.values())) {
       String name = ring.ring().name();

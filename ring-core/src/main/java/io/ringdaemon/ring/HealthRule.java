@@ -3,20 +3,17 @@ package io.ringdaemon.ring;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.Registrant;
-import io.ringdaemon.node.BlockedCalls;
 import io.ringdaemon.node.Liveness;
-import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.token.Tokens;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which instances are healthy: the instance's node isn't dead or blocked ({@link
- * BlockedRule}), its own health check doesn't fail, and it is alive.
+ * Decides which instances are healthy: the instance's node isn't dead, its own health check doesn't
+ * fail, and it is alive.
  *
  * <ul>
  *   <li>If the mesh knows who is alive ({@link Liveness#replacesHeartbeats}), an instance is alive
@@ -92,18 +89,11 @@ final class HealthRule {
   private final long shortestTimeout;
   private final boolean learnsTimeouts;
   private final Liveness liveness;
-  private final Predicate<NodeLife> isBlocked;
   private final Contact contact;
   private final StoreOutage outage;
   private long newestAtFirstSight; // the latest timestamp that another program had then
 
-  HealthRule(
-      RingOptions options,
-      Liveness liveness,
-      Predicate<NodeLife> isBlocked,
-      StoreOutage outage,
-      long nanos) {
-    this.isBlocked = isBlocked;
+  HealthRule(RingOptions options, Liveness liveness, StoreOutage outage, long nanos) {
     this.outage = outage;
     this.shortestTimeout = options.heartbeatTimeout().toNanos();
     this.learnsTimeouts = options.learnsTimeouts();
@@ -217,11 +207,7 @@ final class HealthRule {
       InstanceDesc entry, Note note, Liveness.Report node, Instant now, long nanos) {
     note.expires = false;
     Health.@Nullable Reason reason = reason(entry, note, node, now, nanos);
-    boolean wasBlocked = note.health.detail().equals(BlockedCalls.DETAIL);
-    if (reason != Health.Reason.DEAD && isBlocked.test(entry.origin().node())) {
-      note.health =
-          wasBlocked ? note.health : unhealthy(Health.Reason.DEAD, now, BlockedCalls.DETAIL);
-    } else if (wasBlocked || reason != note.health.reason().orElse(null)) {
+    if (reason != note.health.reason().orElse(null)) {
       note.health = health(reason, entry, node, note.timeout, now);
     } else if (reason == Health.Reason.CHECK) { // perhaps another one
       note.health = failing(entry, note.health.since());

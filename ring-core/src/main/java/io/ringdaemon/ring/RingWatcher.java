@@ -9,7 +9,6 @@ import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.model.SortedTokens;
 import io.ringdaemon.model.TokenConflicts;
 import io.ringdaemon.node.Liveness;
-import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
 import io.ringdaemon.token.HashFunction;
@@ -20,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -69,7 +67,6 @@ public final class RingWatcher {
   private boolean often; // the next check is soon
   private RingDesc desc = RingDesc.EMPTY;
   private RingDesc shown = RingDesc.EMPTY; // the same without hidden tombstones; views follow this
-  private Set<NodeLife> blocked = Set.of(); // see BlockedRule
   private boolean stopped;
   private HealthRule.Note[] notes = {}; // by ordinal
 
@@ -106,8 +103,7 @@ public final class RingWatcher {
     this.hidden = new HiddenTombstones(liveness);
     this.outage = new StoreOutage(options.heartbeatTimeout().toNanos(), world.nanoTime());
     this.trouble = () -> store.trouble(key.name());
-    this.rule =
-        new HealthRule(options, liveness, node -> blocked.contains(node), outage, world.nanoTime());
+    this.rule = new HealthRule(options, liveness, outage, world.nanoTime());
     this.ring = Ring.of(options, RingDesc.EMPTY.version(), world.now(), List.of());
     this.seenClock = clock();
     this.check = nextCheck();
@@ -208,15 +204,6 @@ public final class RingWatcher {
             .takeWhile(key -> key >>> 32 == key(node, 0) >>> 32)
             .mapToInt(key -> (int) key)
             .toArray());
-    judgeBlocked();
-  }
-
-  private void judgeBlocked() {
-    Set<NodeLife> now = BlockedRule.downIn(ring, liveness.blockedCalls());
-    if (!now.equals(blocked)) {
-      blocked = now;
-      refresh(IntStream.range(0, notes.length).toArray());
-    }
   }
 
   private static long key(String node, int ordinal) {
@@ -372,6 +359,5 @@ public final class RingWatcher {
     Ring view = otherKeyHash ? withAnnouncedKeyHash(next) : next;
     ring = view;
     List.copyOf(listeners).forEach(listener -> listener.accept(view));
-    judgeBlocked();
   }
 }

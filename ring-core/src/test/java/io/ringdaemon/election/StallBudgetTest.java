@@ -35,6 +35,19 @@ class StallBudgetTest {
   }
 
   @Test
+  void fivePausesInARowDeserveAWarningWithinTheBudget() {
+    for (int i = 0; i < 5; i++) {
+      run(10_000);
+      assertThat(budget.deservesWarning()).isFalse();
+      stall(1_000);
+    }
+    assertThat(budget.deservesWarning()).isTrue();
+    assertThat(budget.endsLead()).isFalse();
+    run(31_000);
+    assertThat(budget.deservesWarning()).isFalse();
+  }
+
+  @Test
   void aSlowStartAndSlightlyLateTicksAreNoStalls() {
     stall(2_000);
     stall(2_000);

@@ -326,7 +326,7 @@ public final class StorePeers {
   private boolean isDeaf() {
     Duration pings = node.config().memberlist().pingInterval().multipliedBy(MISSED_PINGS);
     Instant lately = world.now().minus(pings).minus(CONTACT_DELAY);
-    return node.mesh().unreachable().isPresent()
+    return node.mesh().unreachable().or(node.mesh()::oneWay).isPresent()
         || node.mesh().peers().stream().noneMatch(it -> it.lastContact().isAfter(lately));
   }
 

@@ -1,6 +1,5 @@
 package io.ringdaemon.gossip.mesh;
 
-import io.ringdaemon.node.BlockedCalls;
 import io.ringdaemon.node.NodeLife;
 import java.time.Duration;
 import java.util.List;
@@ -38,9 +37,6 @@ public interface Mesh {
 
     /** A message arrived. The listener may keep and modify {@code message}. */
     void received(NodeLife from, byte[] message);
-
-    /** See {@link Mesh#blockedCalls}. */
-    default void blockedCallsChanged() {}
 
     /**
      * A message of another program arrived, if the mesh has such members. Messages sent to them
@@ -154,14 +150,9 @@ public interface Mesh {
     return Optional.empty();
   }
 
-  /** The same without the word of peers that are {@linkplain #blockedCalls blocked}. */
-  default Optional<String> unreachableByItsOwnFault() {
-    return unreachable();
-  }
-
-  /** The nodes that answer, but can't call anybody. Any thread. */
-  default BlockedCalls blockedCalls() {
-    return BlockedCalls.NONE;
+  /** See {@link io.ringdaemon.node.Liveness#oneWay}. Any thread. */
+  default Optional<String> oneWay() {
+    return Optional.empty();
   }
 
   /** Informs all peers that this node leaves (at most 500 ms), then stops. Idempotent. */

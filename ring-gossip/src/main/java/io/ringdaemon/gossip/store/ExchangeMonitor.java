@@ -145,6 +145,7 @@ final class ExchangeMonitor {
       courier.send(peer, TOPIC, new byte[attempts.failing() ? 1 : 0]);
       refresh();
       exchange.accept(peer);
+      mesh.testPath(peer); // another peer may be able to relay
     }
   }
 

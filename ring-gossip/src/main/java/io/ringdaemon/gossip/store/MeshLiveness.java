@@ -5,7 +5,6 @@ import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.replica.GoneProcesses;
 import io.ringdaemon.gossip.replica.Message.Gone;
-import io.ringdaemon.node.BlockedCalls;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.World;
@@ -161,12 +160,12 @@ final class MeshLiveness implements Liveness {
 
   @Override
   public Optional<String> unreachable() {
-    return mesh.unreachableByItsOwnFault();
+    return mesh.unreachable();
   }
 
   @Override
-  public BlockedCalls blockedCalls() {
-    return mesh.blockedCalls();
+  public Optional<String> oneWay() {
+    return mesh.oneWay();
   }
 
   @Override

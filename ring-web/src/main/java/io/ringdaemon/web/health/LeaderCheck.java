@@ -15,6 +15,9 @@ final class LeaderCheck extends RingCheck {
   /** How long an election takes at most, as a rule. */
   private static final Duration ELECTION = Duration.ofSeconds(10);
 
+  /** A suspicion is refuted within this time, unless it is right. */
+  private static final Duration REFUTATION = Duration.ofSeconds(2);
+
   LeaderCheck(Facts facts) {
     super(facts);
   }
@@ -43,6 +46,9 @@ final class LeaderCheck extends RingCheck {
     }
     Duration age = Duration.between(leadership.since(), now);
     boolean electing = age.compareTo(ELECTION) < 0;
+    if (age.compareTo(REFUTATION) < 0 && !with(Status.SUSPECT).isEmpty()) {
+      return; // the leader may only have stalled, and the suspect has a finding of its own
+    }
     String obstacle =
         leadership
             .obstacle()

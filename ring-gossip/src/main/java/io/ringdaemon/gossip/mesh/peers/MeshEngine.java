@@ -4,7 +4,6 @@ import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
 import io.ringdaemon.gossip.mesh.wire.TaskRunner;
 import io.ringdaemon.gossip.mesh.wire.Wire;
-import io.ringdaemon.node.BlockedCalls;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -89,12 +88,20 @@ public interface MeshEngine {
   }
 
   /** See {@link PeerMesh#unreachable}. Any thread. */
-  default Optional<String> unreachable(boolean countsBlockedPeers) {
+  default Optional<String> unreachable() {
     return Optional.empty();
   }
 
-  /** See {@link Mesh#blockedCalls}. */
-  default BlockedCalls blockedCalls() {
-    return BlockedCalls.NONE;
+  /** See {@link Mesh#oneWay}. */
+  default Optional<String> oneWay() {
+    return Optional.empty();
   }
+
+  /** Whether peers have said that they can't call this node, whoever's fault that is. */
+  default boolean missesCalls() {
+    return unreachable().isPresent();
+  }
+
+  /** Connects to an address, so that a node there that can't call has a way to this one. */
+  default void offerConnection(String address) {}
 }

@@ -19,7 +19,6 @@ import io.ringdaemon.gossip.mesh.wire.NetworkServices;
 import io.ringdaemon.gossip.mesh.wire.TaskRunner;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.metrics.Metrics;
-import io.ringdaemon.node.BlockedCalls;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.Hello;
 import io.ringdaemon.time.PeriodicTask;
@@ -260,17 +259,12 @@ public final class PeerMesh implements Mesh {
 
   @Override
   public Optional<String> unreachable() {
-    return engine.unreachable(/* countsBlockedPeers= */ true);
+    return engine.unreachable();
   }
 
   @Override
-  public Optional<String> unreachableByItsOwnFault() {
-    return engine.unreachable(/* countsBlockedPeers= */ false);
-  }
-
-  @Override
-  public BlockedCalls blockedCalls() {
-    return engine.blockedCalls();
+  public Optional<String> oneWay() {
+    return engine.oneWay();
   }
 
   /** The shared keys in use; empty with TLS or without protection. Any thread. */
@@ -631,6 +625,7 @@ public final class PeerMesh implements Mesh {
       rejoin.onPause();
     }
     engine.check();
+    rejoin.dueForOffers().stream().filter(this::mayConnect).forEach(engine::offerConnection);
     older.check(now).forEach(address -> engine.contact(address, Wire.Delivery.IGNORED));
     if (!hasChanges && ++quietSeconds % 5 != 0) {
       return;
@@ -648,9 +643,17 @@ public final class PeerMesh implements Mesh {
       former.stayed();
     }
     noteRefusal();
-    addressWatch.check(!peers.alone() && unreachable().isEmpty(), rejoin.seedAddresses());
+    addressWatch.check(!peers.alone() && !engine.missesCalls(), rejoin.seedAddresses());
     problems.refresh(peers, self.address(), rejoin.interval(), clusterTrouble().isEmpty());
     savedPeers.save(() -> former.toSave(rejoin.toSave(membership.record())));
+  }
+
+  /** A node of another cluster would report each attempt, or join the two clusters. */
+  private boolean mayConnect(String address) {
+    return running()
+        && !address.equals(self.address())
+        && !former.contains(address, "")
+        && failures.getOrDefault(address, NOT_THERE).kind() != JoinResult.Kind.EXCLUDED;
   }
 
   /** Whether the mesh has started and isn't leaving. */
@@ -760,12 +763,9 @@ public final class PeerMesh implements Mesh {
       problems.answered(address);
     }
 
-    /** See {@link Mesh#blockedCalls}. */
-    public void onBlockedCallsChanged() {
-      Listener meshListener = listener;
-      if (meshListener != null) {
-        tasks.run(meshListener::blockedCallsChanged);
-      }
+    /** See {@link Mesh#hasHadPeers}. */
+    public boolean hasHadPeers() {
+      return PeerMesh.this.hasHadPeers();
     }
 
     /** No connection to an address could be made. */

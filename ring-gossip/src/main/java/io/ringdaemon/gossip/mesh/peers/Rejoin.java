@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,11 @@ final class Rejoin {
   private static final int CONTACTS_PER_ATTEMPT = 3;
   private static final double MIN_JITTER = 0.9;
   private static final int MAX_JOINED = 256;
+  private static final int SMALL_CLUSTER = 8;
+
+  /** For this long, a peer that has left in order is expected back. */
+  private static final Duration REBOOT_TIME = Duration.ofMinutes(10);
+
   private static final Resolver.Resolved NOT_RESOLVED = new Resolver.Resolved(Set.of(), "");
 
   /** How nodes are contacted. */
@@ -69,6 +75,7 @@ final class Rejoin {
   private boolean stopped;
   private boolean pausedBefore;
   private long lastPause;
+  private long lastOffers;
   private long lastSweep; // when all addresses were last considered
 
   Rejoin(
@@ -93,6 +100,7 @@ final class Rejoin {
         .forEach(address -> names.put(address, saved.names().getOrDefault(address, "")));
     remembered = names;
     lastSweep = world.nanoTime();
+    lastOffers = lastSweep;
     schedule();
   }
 
@@ -195,6 +203,31 @@ final class Rejoin {
         .limit(isOverloaded ? 1 : CONTACTS_PER_ATTEMPT)
         .forEach(address -> contacts.peer(address, names.getOrDefault(address, "")));
     resolveAndContact();
+  }
+
+  /**
+   * In a small cluster, every 5 s: the addresses of absent peers. One that starts behind a firewall
+   * can't call, and would lead alone unless it is called. Must be asked every second.
+   */
+  Set<String> dueForOffers() {
+    long now = world.nanoTime();
+    if (now - lastOffers < SHORT_INTERVAL.minusMillis(500).toNanos()
+        || peers.reachable() >= SMALL_CLUSTER) {
+      return Set.of();
+    }
+    lastOffers = now;
+    Set<String> absent = new LinkedHashSet<>();
+    peers.snapshot().stream()
+        .filter(peer -> peer.since().plus(REBOOT_TIME).isAfter(world.now()))
+        .forEach(peer -> absent.add(peer.address()));
+    absent.addAll(lost.names(now).keySet());
+    absent.addAll(remembered.keySet());
+    resolvedSeeds.values().forEach(seed -> absent.addAll(seed.addresses()));
+    absent.removeAll(peers.reachableAddresses());
+    absent.removeAll(ownAddresses.keySet());
+    return absent.stream()
+        .limit(SMALL_CLUSTER)
+        .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
   private void schedule() {

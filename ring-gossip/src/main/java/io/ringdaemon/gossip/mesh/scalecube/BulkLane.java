@@ -43,19 +43,21 @@ final class BulkLane {
 
   /** Completes with whether the peer has confirmed the message. */
   CompletionStage<Boolean> send(String address, Frame message) {
-    links.send(address, Link.Lane.BULK, message, Wire.Delivery.IGNORED);
-    Link link = links.connection(address, Link.Lane.BULK).orElse(null);
+    Link link = links.prepare(address, Link.Lane.BULK).orElse(null);
     if (link == null) {
       return CompletableFuture.completedFuture(false);
     }
+    links.send(address, Link.Lane.BULK, message, Wire.Delivery.IGNORED);
     Duration limit = TIMEOUT.plusMillis(message.getSerializedSize() / MIN_BYTES_PER_MILLI);
-    Sent sent =
-        new Sent(
-            link,
-            new CompletableFuture<>(),
-            loop.after(limit, () -> links.drop(address, Link.Lane.BULK)));
-    underWay.put(++lastId, sent);
-    Frame probe = Frame.newBuilder().setProbe(Probe.newBuilder().setId(lastId)).build();
+    long id = ++lastId;
+    Runnable giveUp =
+        () -> {
+          links.drop(address, Link.Lane.BULK);
+          end(link, id, false); // a connection that the peer has made stays open
+        };
+    Sent sent = new Sent(link, new CompletableFuture<>(), loop.after(limit, giveUp));
+    underWay.put(id, sent);
+    Frame probe = Frame.newBuilder().setProbe(Probe.newBuilder().setId(id)).build();
     links.send(address, Link.Lane.BULK, probe, Wire.Delivery.IGNORED);
     return sent.arrived;
   }

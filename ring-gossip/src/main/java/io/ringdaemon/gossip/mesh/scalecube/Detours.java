@@ -15,16 +15,17 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when the connections to a member go through a peer, the <i>relay</i>.
+ * Decides when the connections to a member go through a peer, the <i>relay</i>. Without a relay, a
+ * path that works in one direction is <i>reversed</i>: messages use the member's own connections.
  *
  * <pre>
  *   direct ──two connections fail, and the member has just answered a relay──▶ detour
  *   direct ──a {@linkplain PathTests test} finds that the path delivers nothing──▶ detour
+ *   direct ──two connections fail, and it has just answered on its own─────▶ detour, reversed
  *   detour ──its relay fails, and the member answers another one─────────────▶ detour
  *   detour ──several direct connections in a row open────────────────────────▶ direct
  * </pre>
@@ -62,12 +63,25 @@ final class Detours {
     private boolean answersPeers; // since the first of those failures, and of its relay
     private String relay = ""; // the peer that it answered at answeredAt, if that peer can relay
     private long answeredAt;
+    private OptionalLong answeredInReverseAt = OptionalLong.empty();
+  }
+
+  /** What the engine does for this class. */
+  interface Actions {
+    /** Makes peers probe an address. */
+    void askPeers(String address);
+
+    /** Probes the node at an address on a connection that it has made, if it may join that way. */
+    void askInReverse(String address, Runnable answered);
+
+    /** The path to an address is reversed, and its calls have just begun to fail. */
+    void onReversed(String address);
   }
 
   private final World world;
   private final Links links;
   private final PeerTable peers;
-  private final Consumer<String> askPeers;
+  private final Actions actions;
   private final Map<String, Path> paths = BoundedMap.lru(Mesh.MAX_MEMBERS); // by address
 
   /** The connections that have come through a relay, each with its caller and that relay. */
@@ -77,12 +91,11 @@ final class Detours {
 
   private volatile DetourReport report = DetourReport.NONE;
 
-  /** {@code askPeers} makes peers probe an address. */
-  Detours(World world, Links links, PeerTable peers, Consumer<String> askPeers) {
+  Detours(World world, Links links, PeerTable peers, Actions actions) {
     this.world = world;
     this.links = links;
     this.peers = peers;
-    this.askPeers = askPeers;
+    this.actions = actions;
   }
 
   /** As of the last {@link #check}. */
@@ -97,7 +110,9 @@ final class Detours {
     if (canRelay && !hasRelay(path)) {
       path.relay = helper;
       path.answeredAt = world.nanoTime();
-      if (path.failures > 0 && links.relayTo(address).isEmpty()) {
+      if (links.isReversed(address)) {
+        begin(address, helper); // helpers are asked only if the reversed path has failed too
+      } else if (path.failures > 0 && links.relayTo(address).isEmpty()) {
         if (path.relayLostAt.isPresent()) {
           begin(address, helper);
         } else {
@@ -117,7 +132,7 @@ final class Detours {
       LOG.info(
           "The path to a peer is broken, so its messages take a detour. peer={} relay={}",
           nameAt(address).orElse(address),
-          nameAt(relay).orElse(relay));
+          relay.equals(address) ? "none" : nameAt(relay).orElse(relay));
     }
     links.route(address, Optional.of(relay));
   }
@@ -149,6 +164,11 @@ final class Detours {
     return path.relayLostAt.stream().anyMatch(at -> world.nanoTime() - at < RELAY_GAP);
   }
 
+  /** Opens a connection to see whether that works. If it doesn't, a detour may begin. */
+  void test(String address) {
+    tryDirectly(address, pathTo(address));
+  }
+
   private void tryDirectly(String address, Path path) {
     path.triedAt = world.nanoTime();
     links.prepare(address, Link.Lane.TRIAL);
@@ -165,22 +185,59 @@ final class Detours {
       // If all relays fail, asking again at once would never end.
       if (!hasJustLostRelay(path)) {
         path.relayLostAt = OptionalLong.of(world.nanoTime());
-        askPeers.accept(address);
+        actions.askPeers(address);
       }
       return;
     }
+    boolean hadRecovered = path.goodTrials > 0;
     path.failures++;
     path.goodTrials = 0;
     if (links.relayTo(address).isPresent()) {
+      if (hadRecovered && links.isReversed(address)) {
+        actions.onReversed(address);
+      }
       return;
     }
     if (!hasRelay(path)) {
       search(link, path);
+      considerReversal(link, path);
     } else if (path.failures < FAILURES) {
       tryDirectly(address, path);
     } else {
       begin(address, path.relay);
     }
+  }
+
+  /** A call that began after the answer must fail too, or the peer may just have been down. */
+  private void considerReversal(Link failed, Path path) {
+    String address = failed.address();
+    if (!hasAnsweredInReverse(path)) {
+      actions.askInReverse(
+          address,
+          () -> {
+            if (!hasAnsweredInReverse(path)) {
+              path.answeredInReverseAt = OptionalLong.of(world.nanoTime());
+              tryDirectly(address, path);
+            }
+          });
+    } else if (failed.began() - path.answeredInReverseAt.orElseThrow() < 0) {
+      tryDirectly(address, path);
+    } else {
+      begin(address, address);
+      actions.onReversed(address);
+    }
+  }
+
+  private boolean hasAnsweredInReverse(Path path) {
+    return path.answeredInReverseAt.stream().anyMatch(at -> world.nanoTime() - at < FRESH);
+  }
+
+  /** The addresses whose paths are reversed, unless a direct connection has just opened. */
+  List<String> reversed() {
+    return paths.entrySet().stream()
+        .filter(it -> links.isReversed(it.getKey()) && it.getValue().goodTrials == 0)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /**
@@ -191,7 +248,7 @@ final class Detours {
     boolean hadMessages = failed.lane() == Link.Lane.GOSSIP || failed.lane() == Link.Lane.BULK;
     if (hadMessages && world.nanoTime() - path.searchedAt >= FRESH) {
       path.searchedAt = world.nanoTime();
-      askPeers.accept(failed.address());
+      actions.askPeers(failed.address());
     }
   }
 
@@ -234,11 +291,19 @@ final class Detours {
     for (Map.Entry<String, Path> entry : List.copyOf(paths.entrySet())) {
       String address = entry.getKey();
       Path path = entry.getValue();
+      if (links.isReversed(address)
+          && peers.reachableAt(address).isEmpty()
+          && links.callerAt(address).isEmpty()) {
+        forget(address); // it has gone without ever becoming a member
+      }
       if (!path.answersPeers || !isAlive(address)) {
         continue;
       }
       if (path.goodTrials > 0 || world.nanoTime() - path.triedAt >= TRIAL_INTERVAL) {
         tryDirectly(address, path);
+      }
+      if (links.isReversed(address)) {
+        continue; // OneWayPaths reports it
       }
       Optional<String> relay = links.relayTo(address).flatMap(this::nameAt);
       relay.ifPresent(name -> relays.put(address, name));

@@ -41,20 +41,12 @@ public final class DialBack {
   private final Probes probes;
   private final PeerTable peers;
   private final Problems problems;
-  private final BlockedNodes blocked;
   private final Map<String, Open> open = new LinkedHashMap<>(); // by address advertised
   private final Map<String, String> reasons = new LinkedHashMap<>(); // by address, while open
   private final Map<String, Long> reports = new HashMap<>(); // when, by address of the peer
   private final Map<String, Long> nextCalls = BoundedMap.lru(Mesh.MAX_MEMBERS); // by address
 
-  public DialBack(
-      World world,
-      Links links,
-      Probes probes,
-      PeerTable peers,
-      Problems problems,
-      BlockedNodes blocked) {
-    this.blocked = blocked;
+  public DialBack(World world, Links links, Probes probes, PeerTable peers, Problems problems) {
     this.world = world;
     this.links = links;
     this.probes = probes;
@@ -71,23 +63,25 @@ public final class DialBack {
       }
       return;
     }
-    reports.remove(peer.getAddress());
-    problems.solved(UNREACHABLE_FOR + peer.getAddress());
+    onWayFrom(peer.getAddress());
     called(link, peer);
   }
 
-  /** A peer uses a connection that it made. A failure waits until it is known whose fault it is. */
+  /** The messages of the peer at {@code address} arrive, so its report no longer counts. */
+  void onWayFrom(String address) {
+    reports.remove(address);
+    problems.solved(UNREACHABLE_FOR + address);
+  }
+
+  /** A peer uses a connection that it made. */
   public void called(Link link, Hello peer) {
     String address = peer.getAddress();
-    if (blocked.isSelfBlocked()) {
-      problems.solved(Problems.DIAL_BACK + address); // that wasn't the peer's fault
-    }
     long now = world.nanoTime();
     boolean known =
         peers.reachableAt(address).filter(it -> it.id().equals(peer.getMemberId())).isPresent();
     if (known
         || link.outbound()
-        || blocked.isSelfInDoubt()
+        || links.isReversed(address)
         || open.size() >= MAX_OPEN
         || now - nextCalls.getOrDefault(address, now) < 0) {
       return;
@@ -109,13 +103,6 @@ public final class DialBack {
         });
   }
 
-  /** A peer may have reported a failed call before it knew that it is blocked. */
-  void onReply(Hello peer) {
-    if (blocked.isBlocked(peer.getMemberId())) {
-      problems.solved(UNREACHABLE_FOR + peer.getAddress());
-    }
-  }
-
   /** Reports why a call failed. Must be called before the loss is handled. */
   public void failed(String address, String why) {
     if (open.containsKey(address)) {
@@ -128,9 +115,6 @@ public final class DialBack {
     String why = failure.getWhy();
     if (reports.size() < Mesh.MAX_MEMBERS) {
       reports.put(peer.getAddress(), world.nanoTime());
-    }
-    if (blocked.isBlocked(peer.getMemberId())) {
-      return; // it reaches nobody, so this node's address isn't the cause
     }
     problems.report(
         UNREACHABLE_FOR + peer.getAddress(),
@@ -146,39 +130,32 @@ public final class DialBack {
   /**
    * Why most peers can't reach this node, which advertises {@code ownAddress}; empty if they can.
    */
-  public Optional<String> unreachable(String ownAddress, boolean countsBlockedPeers) {
+  public Optional<String> unreachable(String ownAddress) {
     long now = world.nanoTime();
     reports.values().removeIf(at -> now - at > REPORT_VALIDITY);
     reports.keySet().retainAll(peers.reachableAddresses()); // one that has gone tells nothing
-    long count =
-        reports.keySet().stream()
-            .flatMap(address -> peers.reachableAt(address).stream())
-            .filter(member -> countsBlockedPeers || !blocked.isBlocked(member.id()))
-            .count();
-    return 2 * count > peers.reachable()
+    return 2 * reports.size() > peers.reachable()
         ? Optional.of("other nodes can't connect to " + ownAddress)
         : Optional.empty();
   }
 
   private void report(Open call, String why) {
     nextCalls.put(call.peer.getAddress(), world.nanoTime() + AFTER_FAILURE);
-    if (!call.peer.getRelay().isEmpty()) {
+    String address = call.peer.getAddress();
+    if (!call.peer.getRelay().isEmpty() || links.isReversed(address)) {
       return; // the path is broken, not the address wrong; Detours reports that
     }
-    String address = call.peer.getAddress();
-    if (!blocked.isSelfBlocked()) {
-      problems.report(
-          Problems.DIAL_BACK + address,
-          "peer "
-              + Handshake.id(call.peer).name()
-              + " called from "
-              + call.caller.address()
-              + " but can't be reached at the address it advertises, "
-              + address
-              + " ("
-              + why
-              + "): open its port, or set memberlist.advertise_addr there");
-    }
+    problems.report(
+        Problems.DIAL_BACK + address,
+        "peer "
+            + Handshake.id(call.peer).name()
+            + " called from "
+            + call.caller.address()
+            + " but can't be reached at the address it advertises, "
+            + address
+            + " ("
+            + why
+            + "): open its port, or set memberlist.advertise_addr there");
     if (call.caller.isOpen()) {
       DialedBack failure = DialedBack.newBuilder().setAddress(address).setWhy(why).build();
       links.reply(call.caller, Frame.newBuilder().setDialedBack(failure).build());

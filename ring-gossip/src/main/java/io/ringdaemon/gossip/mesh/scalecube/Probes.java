@@ -145,7 +145,9 @@ public final class Probes {
     ask(
         address,
         Link.Lane.SPARE,
-        Probe.newBuilder(),
+        lane == Link.Lane.GOSSIP
+            ? Probe.newBuilder().setPadding(Links.PADDING)
+            : Probe.newBuilder(),
         timeout,
         reply -> {
           links.drop(address, Link.Lane.SPARE);
@@ -157,6 +159,23 @@ public final class Probes {
             onReplaced.run();
           }
         });
+    return true;
+  }
+
+  /**
+   * Probes on a connection that the peer has made, because a firewall may drop only this node's
+   * calls. Returns false, and does nothing, if there is none.
+   */
+  boolean probeInReverse(String address, Duration timeout, Consumer<Optional<Hello>> answer) {
+    if (links.callerAt(address).isEmpty()) {
+      return false;
+    }
+    ask(
+        address,
+        Link.Lane.INBOUND,
+        Probe.newBuilder().setForTest(true),
+        timeout,
+        reply -> answer.accept(reply.map(PeerReply::from)));
     return true;
   }
 
@@ -256,7 +275,7 @@ public final class Probes {
     ask(
         address,
         Link.Lane.GOSSIP,
-        Probe.newBuilder().setForTest(true).setWantsTest(wantsTest),
+        Probe.newBuilder().setForTest(true).setWantsTest(wantsTest).setPadding(Links.PADDING),
         timeout,
         reply -> reply.ifPresent(any -> answered.run()));
   }

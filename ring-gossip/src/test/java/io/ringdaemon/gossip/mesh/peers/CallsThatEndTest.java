@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.PeerState;
-import io.ringdaemon.gossip.mesh.scalecube.BlockedNodes;
 import io.ringdaemon.gossip.mesh.scalecube.DialBack;
 import io.ringdaemon.gossip.mesh.scalecube.Probes;
 import io.ringdaemon.gossip.mesh.scalecube.SuspicionTracker;
@@ -51,9 +50,7 @@ class CallsThatEndTest {
           (address, began) -> {},
           () -> {});
   private final Problems problems = new Problems(node.world(), CONFIG);
-  private final BlockedNodes blocked = new BlockedNodes(node.world(), CONFIG, peers, null);
-  private final DialBack dialBack =
-      new DialBack(node.world(), links, probes, peers, problems, blocked);
+  private final DialBack dialBack = new DialBack(node.world(), links, probes, peers, problems);
 
   private final class Events implements IgnoredEvents {
     @Override
@@ -147,16 +144,16 @@ class CallsThatEndTest {
     Hello peer = TestWire.hello("n-1", address(1)).getHello();
     peers.onContact(new Member("n-1", new NodeLife("n-1", 1), address(1)));
     dialBack.onDialedBack(peer, DialedBack.getDefaultInstance());
-    assertThat(dialBack.unreachable("10.0.0.1:1", /* countsBlockedPeers= */ true)).isPresent();
+    assertThat(dialBack.unreachable("10.0.0.1:1")).isPresent();
     call(1);
-    assertThat(dialBack.unreachable("10.0.0.1:1", /* countsBlockedPeers= */ true)).isEmpty();
+    assertThat(dialBack.unreachable("10.0.0.1:1")).isEmpty();
     for (int i = 0; i < 3; i++) {
       dialBack.onDialedBack(peer, DialedBack.getDefaultInstance());
       time.runFor(Duration.ofMinutes(2));
-      assertThat(dialBack.unreachable("10.0.0.1:1", /* countsBlockedPeers= */ true)).isPresent();
+      assertThat(dialBack.unreachable("10.0.0.1:1")).isPresent();
     }
     time.runFor(Duration.ofMinutes(1));
-    assertThat(dialBack.unreachable("10.0.0.1:1", /* countsBlockedPeers= */ true)).isEmpty();
+    assertThat(dialBack.unreachable("10.0.0.1:1")).isEmpty();
   }
 
   private Map<String, JoinResult> join(JoinRequests joins, String seed, Duration wait) {

@@ -68,6 +68,12 @@ final class MemoryNetwork {
   /** The direct paths on which connections open, but carry nothing. */
   BiPredicate<String, String> swallows = (from, to) -> false;
 
+  /** The direct paths with too small an MTU. A large frame stops its connection for good. */
+  BiPredicate<String, String> losesLargePackets = (from, to) -> false;
+
+  /** The nodes whose pings pass, but none of their other messages. */
+  Set<String> muted = Set.of();
+
   /** Whether a cut refuses new connections, as a firewall's REJECT does, or is silent. */
   boolean rejects;
 
@@ -406,6 +412,7 @@ final class MemoryNetwork {
     private Wire.@Nullable PipeListener listener;
     private @Nullable End other;
     private boolean ended;
+    private boolean isStuck; // behind a large frame
     private long cutAt; // when the first frame was lost, or 0
     private long resumes; // when the next retransmission comes
     private long repaired; // when all packets that were lost by chance have been sent again
@@ -427,7 +434,12 @@ final class MemoryNetwork {
       tap(frame);
       byte[] copy = frame.clone();
       End to = other;
-      if (to != null && !lost(to)) {
+      isStuck |=
+          to != null
+              && relay == null
+              && frame.length > 1_400
+              && losesLargePackets.test(owner.address, to.owner.address);
+      if (to != null && !isStuck && !isMuted(frame) && !lost(to)) {
         repaired =
             Math.max(
                 repaired,
@@ -476,6 +488,14 @@ final class MemoryNetwork {
         cutAt = 0;
       }
       return lost;
+    }
+
+    private boolean isMuted(byte[] frame) {
+      try {
+        return muted.contains(owner.address) && Frame.parseFrom(frame).hasGossip();
+      } catch (InvalidProtocolBufferException e) {
+        return false;
+      }
     }
 
     /** Of a connection nothing overtakes the introduction: it is TCP after all. */

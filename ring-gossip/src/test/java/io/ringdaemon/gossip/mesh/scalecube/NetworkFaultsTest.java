@@ -154,30 +154,29 @@ class NetworkFaultsTest {
   void aNodeWithAClosedPortKnowsThatOthersCantReachIt() {
     cluster.gather(3);
     Node closed = cluster.nodes.get("n2");
-    NodeLife id = closed.id();
     cluster.time.runFor(Duration.ofMinutes(2));
     cluster.network.close(closed.mesh.self().address());
     cluster.time.runUntil(
-        Duration.ofSeconds(20), () -> cluster.nodes.get("n1").of(id) == PeerState.DEAD);
-    cluster.time.runUntil(
-        Duration.ofSeconds(15), () -> closed.mesh.unreachable().toString().contains("10.0.0.2"));
+        Duration.ofSeconds(15), () -> closed.mesh.oneWay().toString().contains("10.0.0.2"));
     cluster.time.runFor(Duration.ofMinutes(5));
-    assertThat(closed.mesh.unreachable()).isPresent();
-    assertThat(closed.mesh.problems().toString()).contains("n1 at 10.0.0.1:7946 can't reach us");
+    assertThat(closed.mesh.oneWay()).isPresent();
+    assertThat(closed.mesh.problems().toString())
+        .contains("n1, n3 can't connect to this node at 10.0.0.2:7946", "advertise_addr");
+    assertThat(ever(PeerState.DEAD)).isEmpty();
     cluster.network.close("");
+    cluster.time.runUntil(Duration.ofSeconds(10), () -> closed.mesh.oneWay().isEmpty());
     cluster.untilConverged(REJOIN);
-    assertThat(closed.mesh.unreachable()).isEmpty();
   }
 
   @Test
-  void aNodeWithAClosedPortWorksAloneOnceTheOthersHaveGone() {
+  void aNodeThatCannotCallItsOnlyPeerIsFineOnceThatHasGone() {
     cluster.gather(2);
-    Node closed = cluster.nodes.get("n2");
+    Node caller = cluster.nodes.get("n1");
     cluster.time.runFor(Duration.ofMinutes(2));
-    cluster.network.close(closed.mesh.self().address());
-    cluster.time.runUntil(Duration.ofSeconds(40), () -> closed.mesh.unreachable().isPresent());
-    cluster.crash("n1");
-    cluster.time.runUntil(Duration.ofSeconds(20), () -> closed.mesh.unreachable().isEmpty());
+    cluster.network.close(cluster.nodes.get("n2").mesh.self().address());
+    cluster.time.runUntil(Duration.ofSeconds(10), () -> caller.mesh.oneWay().isPresent());
+    cluster.crash("n2");
+    cluster.time.runUntil(Duration.ofSeconds(20), () -> caller.mesh.oneWay().isEmpty());
   }
 
   @Test

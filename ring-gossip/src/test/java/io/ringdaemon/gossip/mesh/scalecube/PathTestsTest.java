@@ -33,11 +33,13 @@ class PathTestsTest {
     FOLLOWER_CANT_CALL,
     LEADER_CANT_CALL,
     SWALLOWS,
+    LOSES_LARGE_PACKETS,
     LOSES_PACKETS
   }
 
   private VirtualCluster cluster;
   private int requests;
+  private String padding = "";
 
   @AfterEach
   void close() {
@@ -63,6 +65,10 @@ class PathTestsTest {
       case LEADER_CANT_CALL ->
           cluster.network.blockCalls(path.and((from, to) -> from.equals(address("n2"))));
       case SWALLOWS -> cluster.network.swallows = path;
+      case LOSES_LARGE_PACKETS -> {
+        cluster.network.losesLargePackets = path;
+        padding = " ".repeat(2_000);
+      }
       case LOSES_PACKETS -> {
         cluster.network.lossyPaths = Optional.of(path);
         cluster.network.loss = new PacketLoss(0.4, new SplittableRandom(cluster.time.nanoTime()));
@@ -71,7 +77,7 @@ class PathTestsTest {
   }
 
   private boolean arrives(Node from, Node to) {
-    String text = "message " + requests++;
+    String text = "message " + requests++ + padding;
     from.mesh.send(to.id(), text.getBytes(StandardCharsets.UTF_8));
     cluster.time.runFor(Duration.ofMillis(350));
     return to.seen.messages.contains(from.id().name() + ": " + text);

@@ -37,6 +37,7 @@ public final class Link {
     SPARE,
     /** Always direct. It shows whether a broken path works again, and carries nothing. */
     TRIAL,
+    /** Made by the peer. Sending on this lane never opens a connection. */
     INBOUND
   }
 
@@ -74,6 +75,7 @@ public final class Link {
   @Nullable Hello peer; // known from OPEN on
   Loop.@Nullable Timer deadline; // of the handshake
   long lastUsed;
+  long lastOfMembership; // when a ping, or another frame about members, arrived last
   long framesReceived;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private long waitingBytes;
@@ -91,6 +93,7 @@ public final class Link {
     this.state = state;
     this.began = now;
     this.lastUsed = now;
+    this.lastOfMembership = now - Links.IDLE_TIMEOUT.toNanos();
   }
 
   /** The address dialed; for callers, the address of their socket. */

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.scalecube.link;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.ringdaemon.gossip.mesh.security.ConnectionFailure;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * All connections of this node: one for each {@link Link.Lane} to each peer that it sends to, and
  * those that peers opened. Connects when there is something to send, exchanges introductions, and
  * only then passes frames on. A connection is direct, unless its address has a {@linkplain #route
- * relay}.
+ * relay}, or is {@linkplain #isReversed reversed}.
  *
  * <p><b>Threading:</b> confined to the loop; the wire hands over. <b>Time:</b> 1 s to connect, 3 s
  * for the handshake; connections unused for 10 minutes are closed. <b>Bounds:</b> 4,096 connections
@@ -50,13 +51,21 @@ public final class Links {
   static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(3);
   static final int MAX_LINKS = 4_096;
   static final int MAX_HANDSHAKES = 256;
-  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
+  static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
+
+  /** Fills a packet of Ethernet, so that a test notices a path that loses only large ones. */
+  public static final ByteString PADDING = ByteString.copyFrom(new byte[1_500]);
 
   /** Called on the loop. */
   public interface Events {
     /** Whether a caller that belongs to the cluster in all other respects may connect. */
     default boolean admits(Hello caller) {
       return true;
+    }
+
+    /** Whether this node has ever belonged to a cluster. It says so when it calls. */
+    default boolean hasHadPeers() {
+      return false;
     }
 
     /** A handshake succeeded. */
@@ -166,8 +175,10 @@ public final class Links {
   }
 
   /** Opens the connection of this lane to an address, or keeps it open, and sends nothing. */
-  public void prepare(String address, Link.Lane lane) {
-    link(address, lane).ifPresent(link -> link.lastUsed = world.nanoTime());
+  public Optional<Link> prepare(String address, Link.Lane lane) {
+    Optional<Link> link = link(address, lane);
+    link.ifPresent(it -> it.lastUsed = world.nanoTime());
+    return link;
   }
 
   /** Sends on every open connection, whoever made it. */
@@ -206,6 +217,38 @@ public final class Links {
   /** See {@link #route}. */
   public Optional<String> relayTo(String address) {
     return Optional.ofNullable(relays.get(address));
+  }
+
+  /**
+   * Whether a peer is its own relay. Frames to it then go on a connection that it has made, if
+   * there is one.
+   */
+  public boolean isReversed(String address) {
+    return address.equals(relays.get(address));
+  }
+
+  /** The introduction of the peer at an address, if it has a direct connection to this node. */
+  public Optional<Hello> callerAt(String address) {
+    return callFrom(address).flatMap(Link::peer);
+  }
+
+  /** The addresses of all peers that have an open connection to this node. */
+  public List<String> callers() {
+    return inbound.stream().flatMap(it -> it.peer().stream()).map(Hello::getAddress).toList();
+  }
+
+  /**
+   * The direct connection on which a peer pings this node. It closes the others at any time, and
+   * may have given up an older one unnoticed.
+   */
+  private Optional<Link> callFrom(String address) {
+    return inbound.stream()
+        .filter(
+            link ->
+                link.peer != null
+                    && link.peer.getAddress().equals(address)
+                    && link.peer.getRelay().isEmpty())
+        .max((one, other) -> Long.signum(one.lastOfMembership - other.lastOfMembership));
   }
 
   /** Closes one of our connections to an address. The next frame opens another. */
@@ -298,6 +341,12 @@ public final class Links {
   }
 
   private Optional<Link> link(String address, Link.Lane lane) {
+    boolean isReversed = lane != Link.Lane.TRIAL && isReversed(address);
+    Optional<Link> call =
+        isReversed || lane == Link.Lane.INBOUND ? callFrom(address) : Optional.empty();
+    if (call.isPresent() || lane == Link.Lane.INBOUND) {
+      return call;
+    }
     Link known = outbound.get(new Key(address, lane));
     if (known != null) {
       return Optional.of(known);
@@ -309,7 +358,7 @@ public final class Links {
     Link link = new Link(lane, address, Link.State.DIALING, world.nanoTime(), unhandled);
     outbound.put(new Key(address, lane), link);
     count();
-    link.relay = lane == Link.Lane.TRIAL ? Optional.empty() : relayTo(address);
+    link.relay = lane == Link.Lane.TRIAL || isReversed ? Optional.empty() : relayTo(address);
     dial(link, to.get());
     return Optional.of(link);
   }
@@ -342,8 +391,14 @@ public final class Links {
       return;
     }
     link.state = Link.State.GREETING;
-    link.greet(
-        Frame.newBuilder().setHello(ours.toBuilder().setRelay(link.relay.orElse(""))).build());
+    Hello.Builder hello =
+        ours.toBuilder().setRelay(link.relay.orElse("")).setHasHadPeers(events.hasHadPeers());
+    if (link.lane == Link.Lane.TRIAL
+        && relayTo(link.address).isPresent()
+        && !isReversed(link.address)) {
+      hello.setPadding(PADDING);
+    }
+    link.greet(Frame.newBuilder().setHello(hello).build());
     await(link);
   }
 
@@ -474,6 +529,7 @@ public final class Links {
     }
     if (frame.getKindCase() != Frame.KindCase.GOSSIP) {
       metrics.receivedBytes.add(bytes + 4);
+      link.lastOfMembership = link.isOpen() ? link.lastUsed : link.lastOfMembership;
     }
     if (frame.hasRefusal()) {
       onRefusal(link, frame.getRefusal());
