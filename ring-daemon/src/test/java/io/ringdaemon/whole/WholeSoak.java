@@ -1,10 +1,13 @@
 package io.ringdaemon.whole;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
-/** {@code scripts/soak --whole} and {@code --days}. */
+/** {@code scripts/soak --whole}, {@code --days} and {@code --stories}. */
 public final class WholeSoak {
   private WholeSoak() {}
 
@@ -13,6 +16,9 @@ public final class WholeSoak {
    * for days a pattern for "CLUSTER: EVENT".
    */
   public static void main(String[] args) throws IOException {
+    if (args[0].equals("--stories")) {
+      playStories(args[1], Pattern.compile(args.length > 2 ? args[2] : ""));
+    }
     String[] range = args[1].split("\\.\\.", 2);
     long[] seeds =
         LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1])).toArray();
@@ -31,6 +37,29 @@ public final class WholeSoak {
       }
     }
     System.out.printf("%d of %d seeds have failed%n", failed, seeds.length);
+    System.exit(failed == 0 ? 0 : 1);
+  }
+
+  /** {@code which}: stories with spaces between them, or the number of a table's round. */
+  private static void playStories(String which, Pattern wanted) {
+    List<Story> stories =
+        which.contains("/")
+            ? Stream.of(which.split(" ", -1)).map(Story::parse).toList()
+            : Story.table(Long.parseLong(which)).stream()
+                .filter(it -> wanted.matcher(it.toString()).find())
+                .toList();
+    int failed = 0;
+    for (Story story : stories) {
+      Map<?, String> breaches;
+      try {
+        breaches = StoryPlay.play(story);
+      } catch (AssertionError broken) {
+        breaches = Map.of("BROKEN", broken.toString().replaceAll("\\s+", " "));
+      }
+      breaches.forEach((rule, how) -> System.out.println(story + " " + rule + " " + how));
+      failed += breaches.isEmpty() ? 0 : 1;
+    }
+    System.out.printf("%d of %d stories have failed%n", failed, stories.size());
     System.exit(failed == 0 ? 0 : 1);
   }
 

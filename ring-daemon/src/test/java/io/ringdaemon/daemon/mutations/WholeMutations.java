@@ -7,11 +7,55 @@ import java.util.List;
 final class WholeMutations {
   private static final String DAEMON = "ring-daemon/src/main/java/io/ringdaemon/";
   private static final String WEB = "ring-web/src/main/java/io/ringdaemon/web/";
+  private static final String ELECTION = "ring-core/src/main/java/io/ringdaemon/election/";
+  private static final String STORIES = "whole.StoriesTest#";
   private static final String BLACKOUTS = "whole.SimRefereeTest#whatWasConfirmedSurvivesBlackouts";
   private static final String FAULTS = "whole.SimRefereeTest#eachOfTheseFaultsIsSurvivedFiveTimes";
 
   static final List<Mutation> ALL =
       List.of(
+          new Mutation(
+              "lead: a host with a full disk offers to stand in",
+              ELECTION + "StandInRule.java",
+              "hasPassed && canStandIn.getAsBoolean() ?",
+              "isNeeded ?",
+              STORIES + "aLeaderThatCannotCallStaysBesideAFullDisk"),
+          new Mutation(
+              "lead: a host gives way without an offer",
+              ELECTION + "StandInRule.java",
+              "isOneWay && hasOffer(ring)",
+              "isOneWay",
+              STORIES + "aLeaderThatCannotCallStaysBesideAFullDisk"),
+          new Mutation(
+              "lead: a wrong clock is never tolerated",
+              ELECTION + "StandInRule.java",
+              "return clockWrongSince != null &&",
+              "return false &&",
+              STORIES + "aHostWithAWrongClockLeadsIfNoOtherCan"),
+          new Mutation(
+              "lead: each stall ends it",
+              ELECTION + "Candidacy.java",
+              "(!leads || eligibility.hasStandIn(view))",
+              "true",
+              STORIES + "hostsThatStallInTurnDoNotPassTheLeadAround"),
+          new Mutation(
+              "lead: hosts that stall replace each other",
+              ELECTION + "Eligibility.java",
+              "&& !canStandIn(view)",
+              "&& false",
+              STORIES + "aCaretakerDoesNotReplaceALeaderThatStalls"),
+          new Mutation(
+              "lead: each abstention delays the last resort",
+              ELECTION + "Abstentions.java",
+              "known.waitsSince >=",
+              "known.arrived >=",
+              "election.CandidacyTest#aNodeThatNeverRunsForASecondLeadsIfNoOtherCan"),
+          new Mutation(
+              "lead: nobody calls a host that has restarted",
+              "ring-gossip/src/main/java/io/ringdaemon/gossip/mesh/peers/Rejoin.java",
+              "peers.reachable() >= SMALL_CLUSTER",
+              "true",
+              STORIES + "aRestartBehindAFirewallMakesNoSecondLeader"),
           new Mutation(
               "disk: a file isn't synced",
               DAEMON + "daemon/disk/AtomicFile.java",

@@ -1,0 +1,83 @@
+package io.ringdaemon.whole;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.Sample;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The rules for the lead hold under any mix of troubles. */
+class StoriesTest {
+  private static final int STEP = 40;
+
+  private static void holds(String story) {
+    holds(Story.parse(story));
+  }
+
+  private static void holds(Story story) {
+    assertThat(StoryPlay.play(story)).as("scripts/soak --stories %s --verbose", story).isEmpty();
+  }
+
+  static List<Story> sample() {
+    return Sample.of(Story.table(0), STEP, 0);
+  }
+
+  @ParameterizedTest
+  @MethodSource("sample")
+  @Tag("slow")
+  void theTableHolds(Story story) {
+    holds(story);
+  }
+
+  @Test
+  void aLeaderThatCannotCallStaysBesideAFullDisk() {
+    holds("cant-call,full-disk/1");
+  }
+
+  @Test
+  void oneOfTwoHostsLeadsWhileBothKeepStalling() {
+    holds("stalls-often,stalls-often/1");
+  }
+
+  @Test
+  @Tag("slow")
+  void aRestartBehindAFirewallMakesNoSecondLeader() {
+    holds("port-closed,well,well/1");
+    holds("cant-call,well,well/2");
+    holds("cant-call,well,well/4");
+  }
+
+  @Test
+  @Tag("slow")
+  void hostsThatStallInTurnDoNotPassTheLeadAround() {
+    holds("stalls-seldom,stalls-seldom/1");
+    holds("stalls-often,stalls-often,full-disk/131");
+  }
+
+  @Test
+  @Tag("slow")
+  void aCaretakerDoesNotReplaceALeaderThatStalls() {
+    holds("stalls-seldom,failing-check/1");
+  }
+
+  @Test
+  @Tag("slow")
+  void aHostWithAWrongClockLeadsIfNoOtherCan() {
+    holds("clock-ahead,drained/1");
+  }
+
+  @Test
+  @Tag("slow")
+  void aVoterWhoseDiskWasFullIsHealthyAgainWithoutARestart() {
+    holds("full-disk,well,well/voters/1");
+  }
+
+  @Test
+  @Tag("slow")
+  void theOnlyHostLeftLeadsAlthoughItKeepsStalling() {
+    holds("dead,stalls-often/1");
+  }
+}
