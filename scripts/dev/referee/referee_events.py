@@ -221,11 +221,19 @@ class Events:
             cluster.recover()
 
     def _await_takeover(self, unfit: RefereeHost, others: list[RefereeHost]) -> None:
+        """The unfit host may lead on until another runs steadily, so only the time without it is limited."""
         cluster, began = self._cluster, time.monotonic()
+
+        def obstacle() -> str:
+            nonlocal began
+            if unfit.leads():
+                began = time.monotonic()
+            return "" if any(it.leads() for it in others) else "no other daemon leads"
+
         with cluster.with_one_leader():
-            cluster.wait_out(lambda: "" if any(it.leads() for it in others) else "no other daemon leads")
+            cluster.wait_out(obstacle)
             took = time.monotonic() - began
-            say(f"  another daemon leads after {took:.0f} s")
+            say(f"  another daemon leads {took:.0f} s after {unfit.name}")
             if took > 10 + 2 * (cluster.setup.patience - 1):
                 raise BrokenPromise(f"the other hosts had a leader only after {took:.0f} s")
             cluster.await_work(elsewhere={"lead": unfit})

@@ -119,16 +119,20 @@ final class Eligibility {
         : Optional.empty();
   }
 
-  /** Whether this node could take over from a host in trouble. */
-  boolean canStandIn(ElectionView view) {
+  /** Whether this node, whose stalls have this level, could take over from a host in trouble. */
+  boolean canStandIn(StallLevel level, ElectionView view) {
     return hiddenObstacle(view).isEmpty()
-        && view.ring().instance(selfId).filter(standings(view)::canStandIn).isPresent();
+        && view.ring()
+            .instance(selfId)
+            .filter(it -> standings(view).canStandIn(it, level))
+            .isPresent();
   }
 
   /** Whether a leader that has stalled would be replaced by a better one. */
   boolean hasStandIn(ElectionView view) {
     Standings standings = standings(view);
-    return electorate(view).hasAny(it -> !it.id().equals(selfId) && standings.canStandIn(it));
+    return electorate(view)
+        .hasAny(it -> !it.id().equals(selfId) && standings.canStandIn(it, StallLevel.of(it)));
   }
 
   /**
@@ -136,7 +140,8 @@ final class Eligibility {
    * it would be a better leader, the two would replace each other in turn.
    */
   boolean waitsFor(Instance leader, ElectionView view) {
-    return StallLevel.of(leader) != StallLevel.STEADY && !canStandIn(view);
+    StallLevel own = view.ring().instance(selfId).map(StallLevel::of).orElse(StallLevel.STEADY);
+    return StallLevel.of(leader) != StallLevel.STEADY && !canStandIn(own, view);
   }
 
   private boolean mayLead(ElectionView view) {

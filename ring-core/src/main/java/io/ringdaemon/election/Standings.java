@@ -123,9 +123,9 @@ final class Standings {
    * Whether an instance can take over from a host in trouble: it is a steady candidate that may
    * lead, or will after a short wait.
    */
-  boolean canStandIn(Instance instance) {
+  boolean canStandIn(Instance instance, StallLevel level) {
     return Electorate.isCandidate(instance)
-        && StallLevel.of(instance) == StallLevel.STEADY
+        && level == StallLevel.STEADY
         && switch (byItself(instance)) {
           case READY, LAST_RESORT, ON_PROBATION, RECOVERING -> true;
           case STALLING, SKIPPED, RESIGNED, ABSTAINING, WITHOUT_VOTERS, BARRED -> false;

@@ -116,9 +116,7 @@ final class Faults {
         .as("the leaders after 10 s")
         .containsAnyElementsOf(cluster.others(victim));
     referee.edit(other);
-    cluster.until(
-        "the work has moved",
-        () -> workOn(victim).isEmpty() && work.ledger.resting(Duration.ZERO).isEmpty());
+    cluster.until("the work goes on", () -> work.ledger.resting(Duration.ZERO).isEmpty());
     cluster.runFor(length);
   }
 

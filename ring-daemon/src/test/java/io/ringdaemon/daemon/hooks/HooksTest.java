@@ -190,7 +190,7 @@ class HooksTest {
 
   /** The process stood still, and a change of the ring arrives before the lead is confirmed. */
   @Test
-  void aLeadThatIsConfirmedAgainHasItsHooksAgain() {
+  void aLeadThatOutlastsAStallRunsNoHooks() {
     start(note());
     loop.until("the start hook has run", () -> notes().size() == 1);
 
@@ -200,8 +200,9 @@ class HooksTest {
           store.cas(KEY, ring -> ring.with(InstanceDesc.of("a", "a:80", "").withTimestamp(1, 1)));
         });
 
-    loop.until("it is noticed and over", () -> notes().size() >= 3);
-    assertThat(notes().get(2)).startsWith("start ");
+    loop.runFor(Duration.ofSeconds(1));
+    loop.until("it leads again", () -> member.election().orElseThrow().leads() && !hooks.busy());
+    assertThat(notes()).hasSize(1);
   }
 
   @Test

@@ -41,7 +41,7 @@ final class WholeMutations {
           new Mutation(
               "lead: hosts that stall replace each other",
               ELECTION + "Eligibility.java",
-              "&& !canStandIn(view)",
+              "&& !canStandIn(own, view)",
               "&& false",
               STORIES + "aCaretakerDoesNotReplaceALeaderThatStalls"),
           new Mutation(

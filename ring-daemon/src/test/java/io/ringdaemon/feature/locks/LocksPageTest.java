@@ -59,7 +59,7 @@ class LocksPageTest {
     Site site = site();
     locks.saveFailure = Optional.of("the disk is full");
     for (String path : List.of("/locks", "/health", "/api/v1/health")) {
-      assertThat(site.page(path).body()).contains("the disk is full", "Fix data_dir.");
+      assertThat(site.page(path).body()).contains("the disk is full", "Fix data_dir");
     }
     assertThat(site.page("/").body()).containsPattern("(?s)class=\"verdict .*the disk is full");
     assertThat(site.get("/metrics").body()).contains("ring_daemon_node_alerts 1.0");
