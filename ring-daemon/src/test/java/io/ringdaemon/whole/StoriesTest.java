@@ -3,6 +3,7 @@ package io.ringdaemon.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.Sample;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,18 @@ class StoriesTest {
   @Test
   void oneOfTwoHostsLeadsWhileBothKeepStalling() {
     holds("stalls-often,stalls-often/1");
+  }
+
+  @Test
+  void aCheckThatWaitedDuringAStallFindsTheLeader() {
+    try (WholeCluster cluster = new WholeCluster(1, Layout.TWO_HOSTS)) {
+      Workload.start(cluster).allowSplit();
+      SimHost leader = cluster.leader();
+      cluster.others(leader).forEach(SimHost::powerOff);
+      cluster.runFor(Duration.ofSeconds(20));
+      leader.freezeDaemon(Duration.ofMillis(1_200));
+      assertThat(leader.ask("GET", "/leader", "").status()).isEqualTo(200);
+    }
   }
 
   @Test

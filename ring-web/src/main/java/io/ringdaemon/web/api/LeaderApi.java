@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaderApi {
   private static final int MAX_HOLDER = 128;
   private static final Duration MAX_SILENCE = Duration.ofMinutes(5);
+  private static final Duration MAX_LAPSE = Duration.ofMillis(500);
 
   private final Service service;
   private final RingPoll poll;
@@ -207,13 +208,27 @@ final class LeaderApi {
   }
 
   /** For load balancers: 200 if this node or one of its processes leads, 503 if not. */
-  Response leading(Request request) {
+  CompletionStage<Response> leading(Request request) {
     RingStatus status =
         request
             .query()
             .first("ring")
             .flatMap(service::ringOrElection)
             .orElseGet(() -> poll.namedOrFirst(request));
+    Leadership leadership = leadership(status);
+    // All requests that have waited during a stall are read before the lead is confirmed again.
+    boolean isLapsed =
+        leadership.isClaimedBySelf()
+            && !status.selfLeads()
+            && !status.ring().options().isOfApplications();
+    return isLapsed
+        ? service
+            .changed(status.name(), status.index(), MAX_LAPSE)
+            .thenApply(it -> leading(request, it))
+        : leading(request, status).now();
+  }
+
+  private static Response leading(Request request, RingStatus status) {
     Leadership leadership = leadership(status);
     return Json.response(
             status.selfLeads() ? 200 : 503,

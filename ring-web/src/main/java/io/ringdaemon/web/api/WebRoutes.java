@@ -152,7 +152,7 @@ public final class WebRoutes {
         .on("POST", ring + "/leader/lease", Access.WORK, leaders::lease)
         .on("DELETE", ring + "/leader/lease", Access.WORK, leaders::release)
         .on("GET", "/owner", Access.OPEN, now(owners::owning))
-        .on("GET", "/leader", Access.OPEN, now(leaders::leading));
+        .on("GET", "/leader", Access.OPEN, leaders::leading);
   }
 
   private static void partitionRings(Router router, Service service) {
