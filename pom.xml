@@ -41,7 +41,7 @@
     <jmustache.version>1.17</jmustache.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>3.3.1</jackson.version>
-    <snakeyaml.version>3.2</snakeyaml.version>
+    <snakeyaml.version>3.0.1</snakeyaml.version> <!-- later ones add a line break to a block at the end of a file, unlike Prometheus -->
     <prometheus.version>1.10.0</prometheus.version>
     <commonmark.version>0.33.0</commonmark.version>
     <jte.version>3.2.5</jte.version>
