@@ -22,7 +22,7 @@ jobs:
       image: debian:12
       options: --privileged --init # tests make network namespaces and mounts
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git openjdk-17-jdk-headless
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless
       - uses: actions/checkout@v4
         with: {fetch-depth: 0} # earlier releases are built from the history
       - run: .ci/install-maven
@@ -53,7 +53,7 @@ jobs:
       image: debian:12
       options: --privileged # the image's archive of classes is made in a mount namespace
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends binutils ca-certificates curl git openjdk-17-jdk-headless python3-venv
+      - run: apt-get update && apt-get install -y --no-install-recommends binutils ca-certificates git maven openjdk-17-jdk-headless python3-venv
       - uses: actions/checkout@v4
         with: {fetch-depth: 0}
       - run: .ci/install-maven

@@ -30,7 +30,7 @@ jobs:
     steps:
       - run: >-
           apt-get update && apt-get install -y --no-install-recommends
-          ca-certificates curl git openjdk-17-jdk-headless ${{ matrix.packages }}
+          ca-certificates git maven openjdk-17-jdk-headless ${{ matrix.packages }}
       - uses: actions/checkout@v4
         with: {fetch-depth: 0} # earlier releases are built from the history
       - run: .ci/install-maven
