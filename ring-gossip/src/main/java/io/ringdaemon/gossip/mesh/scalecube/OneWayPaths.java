@@ -144,7 +144,7 @@ final class OneWayPaths {
     }
   }
 
-  /** The peers whose word would count. One that this node can't call has no way to give it. */
+  /** How many peers could report a closed port. One that this node does not reach cannot. */
   private int witnesses(Set<String> blocked) {
     DetourReport broken = detours.report();
     return peers.reachable() - blocked.size() - broken.relays().size() - broken.unreached().size();

@@ -53,7 +53,7 @@ public final class Links {
   static final int MAX_HANDSHAKES = 256;
   static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
-  /** Fills a packet of Ethernet, so that a test notices a path that loses only large ones. */
+  /** Fills an Ethernet packet, so that a test notices a path that loses only large ones. */
   public static final ByteString PADDING = ByteString.copyFrom(new byte[1_500]);
 
   /** Called on the loop. */
