@@ -34,7 +34,7 @@ final class StallBudget {
 
   static final Duration HOLD_BACK = Duration.ofMinutes(10);
 
-  /** A lead that ends this soon after a stall was lost to it. */
+  /** A stall can have cost a lead that ends this soon after it. */
   private static final Duration AFTER_STALL = Duration.ofSeconds(3);
 
   private static final Duration MAX_STEADY = Duration.ofMillis(1_500);
@@ -52,7 +52,7 @@ final class StallBudget {
    */
   private static final int MANY_PAUSES = 5;
 
-  private record Stall(long endedAt, long length) {}
+  private record Stall(long endedAt, long length, boolean isPause) {}
 
   /** The level that follows from the stalls, with limits that are multiplied by a factor. */
   private static final class Scale {
@@ -89,6 +89,7 @@ final class StallBudget {
   private long lastPause;
   private int pauses; // in a row, up to MANY_PAUSES
   private long ranOverBudget; // without the stalls; 0 while it is within the budget
+  private @Nullable Stall lastStall; // null once a lead has ended after it
   private @Nullable Long lostLeadAt; // to a stall, within its budget
   private @Nullable Long holdsBackSince;
 
@@ -103,13 +104,15 @@ final class StallBudget {
     long late = now - due;
     boolean hasStalled =
         late > SilenceClock.TOLERANCE.toNanos() && due - startedAt > START.toNanos();
+    boolean isPause = hasStalled && now - lastTick > DisruptionDetector.MAX_PAUSE.toNanos();
     if (hasStalled) {
-      stalls.addLast(new Stall(now, late));
+      lastStall = new Stall(now, late, isPause);
+      stalls.addLast(lastStall);
     }
     if (now - lastPause > WINDOW.toNanos()) {
       pauses = 0;
     }
-    if (hasStalled && now - lastTick > DisruptionDetector.MAX_PAUSE.toNanos()) {
+    if (isPause) {
       pauses = Math.min(pauses + 1, MANY_PAUSES);
       lastPause = now;
     }
@@ -140,14 +143,20 @@ final class StallBudget {
   }
 
   /**
-   * This daemon has stepped down.
+   * This daemon has stepped down. A recent stall has cost it the lead if that was a pause, or if it
+   * was replaced meanwhile. A hand-over or a resignation just after a short stall is no such loss.
    *
    * @param bySuspicion whether others replace a leader that they suspect, so that even a short
    *     stall can cost the lead. The second such loss within {@link #HOLD_BACK} counts.
+   * @param isReplaced whether another daemon has claimed the lead
    */
-  void onLeadEnded(boolean bySuspicion, long now) {
+  void onLeadEnded(boolean bySuspicion, boolean isReplaced, long now) {
     boolean isLostToStall =
-        bySuspicion && !stalls.isEmpty() && now - stalls.getLast().endedAt < AFTER_STALL.toNanos();
+        bySuspicion
+            && lastStall != null
+            && now - lastStall.endedAt < AFTER_STALL.toNanos()
+            && (isReplaced || lastStall.isPause);
+    lastStall = null;
     boolean isRepeated =
         isLostToStall && lostLeadAt != null && now - lostLeadAt < HOLD_BACK.toNanos();
     if (endsLead() || isRepeated) {

@@ -116,7 +116,7 @@ class StallBudgetTest {
     stall(4_500);
     stall(4_500);
     run(2_000);
-    budget.onLeadEnded(false, now);
+    budget.onLeadEnded(false, false, now);
     run(300_000);
     assertThat(budget.deservesWarning()).isFalse();
 
@@ -131,7 +131,7 @@ class StallBudgetTest {
   private void loseLeadToAStall(int runsBefore, boolean bySuspicion) {
     run(runsBefore);
     stall(1_200);
-    budget.onLeadEnded(bySuspicion, now);
+    budget.onLeadEnded(bySuspicion, false, now);
   }
 
   @Test
@@ -140,11 +140,35 @@ class StallBudgetTest {
     loseLeadToAStall(601_000, true);
     loseLeadToAStall(60_000, false);
     run(60_000);
-    budget.onLeadEnded(true, now); // for another reason
+    budget.onLeadEnded(true, true, now); // for another reason
     assertThat(budget.holdsBack()).isFalse();
 
     loseLeadToAStall(60_000, true);
     assertThat(budget.holdsBack()).isTrue();
+  }
+
+  @Test
+  void aShortStallCountsOnlyIfTheLeaderWasReplaced() {
+    run(10_000);
+    for (boolean isReplaced : List.of(false, false, true, false)) {
+      stall(315);
+      budget.onLeadEnded(true, isReplaced, now);
+      run(10_000);
+    }
+    assertThat(budget.holdsBack()).isFalse();
+
+    stall(600);
+    budget.onLeadEnded(true, true, now);
+    assertThat(budget.holdsBack()).isTrue();
+  }
+
+  @Test
+  void oneStallCostsOneLead() {
+    loseLeadToAStall(10_000, true);
+    run(500);
+    budget.onLeadEnded(true, true, now);
+
+    assertThat(budget.holdsBack()).isFalse();
   }
 
   @Test

@@ -37,7 +37,10 @@ class ThreeDaemonsIT {
   private static final String OTHER_LABEL =
       "ring_daemon_mesh_dropped_frames_total{reason=\"label\"";
 
-  private static final String LOST_TO_STALL = "stepped down: this process stood still";
+  /** How a lead ends that a stall has cost. */
+  private static final List<String> LOST_TO_STALL =
+      List.of("stepped down: this process stood still", "stepped down: another claimed");
+
   private static final String BEGAN = "The data directory is open.";
 
   @TempDir static Path folder;
@@ -60,7 +63,8 @@ class ThreeDaemonsIT {
   void restore() throws Exception {
     for (DaemonProcess node : cluster.nodes) {
       String log = Files.readString(node.log);
-      if (node.running() && log.lastIndexOf(LOST_TO_STALL) > log.lastIndexOf(BEGAN)) {
+      String thisLife = log.substring(Math.max(0, log.lastIndexOf(BEGAN)));
+      if (node.running() && LOST_TO_STALL.stream().anyMatch(thisLife::contains)) {
         node.signal("CONT");
         node.terminate();
         node.end();
