@@ -179,11 +179,11 @@ final class EtcdMutations {
               ")) {",
               "store.etcd.client.EtcdEndpointsTest#theOnlyEndpointIsRefusedUntilItsIdIsAccepted"),
           new Mutation(
-              "etcd: the answer of another cluster is believed",
+              "etcd: the answer of another history is believed",
               CLIENT + "EtcdCall.java",
               ".map(why -> refused(member, why))",
               ".map(why -> Status.OK)",
-              "store.etcd.client.EtcdEndpointsTest#anEndpointThatReturnsAsAnotherClusterIsRefused"),
+              "store.etcd.client.EtcdEndpointsTest#anAnswerBehindWhatAPeerHasReadIsRefused"),
           new Mutation(
               "etcd: a member with accounts is never identified",
               CLIENT + "EtcdMember.java",

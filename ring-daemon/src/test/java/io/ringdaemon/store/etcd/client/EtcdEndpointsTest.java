@@ -113,6 +113,22 @@ class EtcdEndpointsTest {
     }
   }
 
+  /** No connection breaks, so no probe comes first, and only the answer itself can show it. */
+  @Test
+  void anAnswerBehindWhatAPeerHasReadIsRefused() throws Exception {
+    var trust = new ClusterTrust();
+    try (EtcdServer etcd = etcd("store", "");
+        var backend = new EtcdBackend(config("", Optional.empty(), etcd.endpoint()), trust)) {
+      assertThat(failureOfWrite(backend)).isEmpty();
+      trust.onReadAtPeer(new ClusterTrust.Header(trust.ids().own(), trust.revision() + 100));
+
+      assertThat(backend.read("key"))
+          .failsWithin(LIMIT)
+          .withThrowableThat()
+          .withMessageContaining("older revision");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"", "root"})
   void aMemberThatReturnsEmptyWithTheSameIdGetsNoWrite(String user) throws Exception {
