@@ -29,7 +29,7 @@ OF_REQUESTS = [*OF_POOLS, r"^status 0\b|No cluster leader|leadership lost|rpc er
 REFUSALS = {
     "pool": OF_POOLS,
     "resign": ["has no leader at the moment|There's no such ring|The leader doesn't know the pool|because it has no candidate"],
-    "drain": ["it isn't safe to turn it off|the drain is undone|has no leader"],
+    "drain": ["it isn't safe to turn it off|the drain is undone|has no leader|because work would stop"],
     "rotate": ["daemon doesn't run|don't have the new secrets, are down|hasn't read the changed files"],
     "voters": ["Not finished: .*|Start the missing voters|no running member has the address|isn't in use yet"],
     "forget": ["Use --yes to forget|can't reach most of the others|no instance has a fresh heartbeat|There's no such ring"],

@@ -696,6 +696,8 @@ class Events:
         refused = other.command("drain", "--safe", "--timeout=5s")
         if refused.returncode != 1 or f"{host.name} isn't back" not in refused.stdout:
             raise BrokenPromise(f"while {host.name} is overdue, a safe drain says: {refused.stdout}")
+        cluster.wait_out(lambda: "" if "drain_failed" in str(cluster.warnings_of(other)) else "no warning says that the drain has given up")
+        cluster.run(other, "drain", "--undo")
         self._end_maintenance(host)
 
     def _end_maintenance(self, host: RefereeHost) -> None:

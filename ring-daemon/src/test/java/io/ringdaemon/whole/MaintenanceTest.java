@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +46,75 @@ class MaintenanceTest {
             .hasSizeLessThan(2);
         cluster.hosts.forEach(SimHost::undoDrain);
         cluster.until("all are healthy", cluster::isHealthy);
+        cluster.hosts.forEach(it -> it.ask("DELETE", "/api/v1/maintenance/" + it, ""));
+        cluster.runFor(ofSeconds(2));
       }
+    }
+  }
+
+  @Test
+  void itIsNotGrantedUntilAllWitnessesHaveSavedIt() {
+    try (WholeCluster cluster = new WholeCluster(1, Layout.FIVE_HOSTS).start()) {
+      List<SimHost> followers = cluster.others(cluster.leader());
+      followers.get(3).disk.setBroken(true);
+
+      assertThat(followers.get(0).askForMaintenance("1h").path("waiting").toString())
+          .contains("too few hosts have answered");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void theNextHostWaitsUntilTheLastHasBeenHealthyForAMinute() {
+    try (WholeCluster cluster = new WholeCluster(1, Layout.FIVE_HOSTS).start()) {
+      SimHost last = cluster.hosts.get(0);
+      SimHost next = cluster.hosts.get(1);
+      last.drainSafely("1h");
+      last.undoDrain();
+      cluster.runFor(ofSeconds(40));
+      Troubles.reportCheck(last, "the replica is behind");
+      cluster.runFor(ofMinutes(5));
+      assertThat(cluster.messages.toString()).contains("instance_failing");
+      Troubles.reportCheck(last, "");
+      cluster.runFor(ofSeconds(55));
+
+      JsonNode status = next.askForMaintenance("1h");
+      assertThat(status.path("waiting").toString())
+          .contains(last + " hasn't been healthy for 60 s");
+      assertThat(status.path("waitsInTurn").asBoolean()).isTrue();
+      cluster.runFor(ofSeconds(10));
+      assertThat(next.askForMaintenance("1h").path("drained").asBoolean()).isTrue();
+
+      next.undoDrain();
+      next.stop();
+      cluster.runFor(ofSeconds(5));
+      assertThat(last.askForMaintenance("1h").path("drained").asBoolean())
+          .as("the next goes at once when the last has left")
+          .isTrue();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void theOnlyOwnerOfAPartitionIsNeeded() {
+    try (WholeCluster cluster =
+        new WholeCluster(1, Layout.THREE_VOTERS, "partition_rings.orders={partitions: [1]}")) {
+      SimHost only = cluster.hosts.get(0);
+      SimHost second = cluster.hosts.get(1);
+      only.configure("partition_rings.orders={partitions: [0]}");
+      cluster.start().runFor(ofSeconds(30));
+      String unowned = "The partition %d of orders has no healthy owner on another host.";
+      assertThat(only.askForMaintenance("1h").path("waiting").toString())
+          .contains(unowned.formatted(0));
+      assertThat(second.ask("GET", "/memberlist", "").body()).doesNotContain(unowned.formatted(1));
+      cluster.runFor(ofSeconds(1));
+      assertThat(second.ask("GET", "/memberlist", "").body()).contains(unowned.formatted(0));
+
+      second.drainSafely("1h");
+      Troubles.reportCheck(cluster.hosts.get(2), "it fails");
+      cluster.runFor(ofSeconds(5));
+      assertThat(second.get("/api/v1/drain").path("warnings").toString())
+          .contains(unowned.formatted(1));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.ringdaemon.whole;
 
+import io.ringdaemon.feature.jobs.FailurePause;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.web.TextResponse;
 import java.time.Duration;
@@ -14,7 +15,14 @@ final class ServiceModel extends LeasedModel {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration PAUSE = Duration.ofMillis(500);
 
+  /** The default of {@code --start-time}, and three failed checks. */
+  private static final Duration GIVES_UP = Duration.ofSeconds(63);
+
+  private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(10);
+
   private String holder = "";
+  private long beganAt;
+  private boolean hasFailed;
   private long epoch;
   private boolean isLeaving;
 
@@ -25,6 +33,7 @@ final class ServiceModel extends LeasedModel {
   @Override
   void begin() {
     holder = newId();
+    hasFailed = false;
     askToBegin();
   }
 
@@ -50,6 +59,7 @@ final class ServiceModel extends LeasedModel {
         answer -> {
           if (answer.status() == 200) {
             epoch = WholeCluster.json(answer).path("epoch").asLong();
+            beganAt = loop.nanoTime();
             renew();
           } else {
             loop.after(answer.status() == 409 ? Duration.ofMillis(10) : PAUSE, this::askToBegin);
@@ -60,9 +70,15 @@ final class ServiceModel extends LeasedModel {
   private void renew() {
     long askedAt = loop.nanoTime();
     boolean isFirst = !isRunning();
+    boolean isStarting = askedAt - beganAt < host.serviceNeeds.toNanos();
+    if (isStarting && askedAt - beganAt > GIVES_UP.toNanos()) {
+      hasFailed = true;
+      terminate(false);
+      return;
+    }
     post(
         "renew",
-        TERMS,
+        TERMS + "&starting=" + isStarting,
         LeaseTimes.REQUEST_TIMEOUT,
         answer -> {
           JsonNode body = WholeCluster.json(answer);
@@ -100,16 +116,35 @@ final class ServiceModel extends LeasedModel {
   private void report(boolean hasLapsed, long endedAt) {
     post(
         "end",
-        "&stopped=true&exit_code=143&lost=" + hasLapsed,
+        "&stopped=%s&exit_code=143&lost=%s".formatted(!hasFailed, hasLapsed),
         TIMEOUT,
         answer -> {
           boolean isHeard = answer.status() > 0 && answer.status() < 500;
           if (isLeaving) {
             kill();
+          } else if (hasFailed) {
+            pause(new FailurePause(PAUSE_AFTER_FAILURE, GIVES_UP, loop.nanoTime()));
           } else if (isHeard || loop.nanoTime() - endedAt > Duration.ofMinutes(1).toNanos()) {
             begin();
           } else {
             loop.after(PAUSE, () -> report(hasLapsed, endedAt));
+          }
+        });
+  }
+
+  private void pause(FailurePause pause) {
+    send(
+        "GET",
+        "/api/v1/jobs/" + WORK,
+        "",
+        TIMEOUT,
+        answer -> {
+          JsonNode last = WholeCluster.json(answer).path("runs").path(0);
+          boolean runs = last.path("state").asString("").equals("running");
+          if (pause.isOver(runs ? last.path("epoch").asLong() : 0, loop.nanoTime())) {
+            begin();
+          } else {
+            loop.after(PAUSE, () -> pause(pause));
           }
         });
   }

@@ -38,6 +38,13 @@ public final class SimHost {
   public final SimDisk disk;
   final List<Program> programs = new ArrayList<>();
   final WholeCluster cluster;
+
+  /** How long the service needs here to pass its check. */
+  Duration serviceNeeds = Duration.ZERO;
+
+  /** Unless it is zero, the work on each item of the pool fails here after this time. */
+  Duration failsItemsAfter = Duration.ZERO;
+
   private final int number;
   private List<String> settings;
   private Duration clockError = Duration.ZERO;
@@ -228,7 +235,7 @@ public final class SimHost {
     return answer;
   }
 
-  /** What {@code ring-daemon drain} does. Returns whether the host may be turned off. */
+  /** What {@code ring-daemon drain --force} does. Returns whether the host may be turned off. */
   boolean drain() {
     cluster.tell(name + " is drained");
     change("PUT", "/api/v1/drain", "");

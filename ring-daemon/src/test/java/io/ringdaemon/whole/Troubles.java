@@ -70,7 +70,7 @@ final class Troubles {
     host.hangDisk(RENEWAL.multipliedBy(2));
   }
 
-  private static void reportCheck(SimHost host, String failure) {
+  static void reportCheck(SimHost host, String failure) {
     host.daemon()
         .flatMap(it -> Insides.ring(it, "default"))
         .ifPresent(ring -> host.loop().execute(() -> ring.member().failingCheck(failure)));

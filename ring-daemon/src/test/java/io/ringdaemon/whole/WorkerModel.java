@@ -33,6 +33,7 @@ final class WorkerModel extends Program {
   private final WorkerSession session;
   private final Predicate<String> isListed;
   private final List<WorkerSession.Request> underWay = new ArrayList<>();
+  private final Map<String, WorkerSession.Action> tasks = new TreeMap<>(); // that run, by item
   private Loop.Timer timer = () -> {};
 
   private WorkerModel(Workload work, SimHost host, PoolKind kind, Times times) {
@@ -83,9 +84,10 @@ final class WorkerModel extends Program {
     timer.cancel();
     for (WorkerSession.Action action : session.advance(now())) {
       if (action.kind() == WorkerSession.Action.Kind.START) {
-        ledger.onStart(prefix + action.item(), action.epoch(), this);
-      } else if (action.kind() == WorkerSession.Action.Kind.STOP) {
-        loop.after(cluster.between(0, 500), () -> onReturned(action.item()));
+        start(action);
+      } else if (action.kind() == WorkerSession.Action.Kind.STOP
+          && tasks.remove(action.item()) != null) {
+        loop.after(cluster.between(0, 500), () -> onReturned(action.item(), ""));
       }
     }
     if (session.hasLeft()) {
@@ -104,9 +106,27 @@ final class WorkerModel extends Program {
     }
   }
 
-  private void onReturned(String item) {
-    ledger.onEnd(prefix + item, this);
-    session.onReturned(item, "", now());
+  /** A task that fails does no work, so the ledger doesn't hear of it. */
+  private void start(WorkerSession.Action task) {
+    tasks.put(task.item(), task);
+    if (prefix.isEmpty() && !host.failsItemsAfter.isZero()) {
+      loop.after(
+          host.failsItemsAfter,
+          () -> {
+            if (tasks.remove(task.item(), task)) {
+              onReturned(task.item(), "exit code 1");
+            }
+          });
+    } else {
+      ledger.onStart(prefix + task.item(), task.epoch(), this);
+    }
+  }
+
+  private void onReturned(String item, String failure) {
+    if (ledger.holdersOf(prefix + item).contains(this)) {
+      ledger.onEnd(prefix + item, this);
+    }
+    session.onReturned(item, failure, now());
     advance();
   }
 
@@ -124,6 +144,9 @@ final class WorkerModel extends Program {
             .put("stopTime", times.stopTime + "ms")
             .put("lease", times.lease + "ms");
     body.putPOJO("released", new TreeMap<>(request.released()));
+    if (!request.failed().isEmpty()) {
+      body.putPOJO("failed", new TreeMap<>(request.failed()));
+    }
     if (request.leaving()) {
       body.put("max", 0);
     }

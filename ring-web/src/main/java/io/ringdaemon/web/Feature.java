@@ -4,7 +4,6 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.ringdaemon.web.http.Router;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -53,27 +52,9 @@ public interface Feature {
     return Optional.empty();
   }
 
-  /**
-   * What this host still does for the feature, one sentence each. A drained host waits for it to
-   * end.
-   */
-  default List<String> work() {
+  /** The users' work that it has. A drain knows nothing else of the feature. */
+  default List<Work> work() {
     return List.of();
-  }
-
-  /** Work of this drained host that no other host has taken over, one sentence each. */
-  default List<String> strandedWork() {
-    return List.of();
-  }
-
-  /** The work that it places on hosts, without what is paused. */
-  default List<Work> placedWork() {
-    return List.of();
-  }
-
-  /** The {@linkplain Work#idOf jobs} that programs of this host ask for. Only this daemon knows. */
-  default Set<Long> offers() {
-    return Set.of();
   }
 
   /** Called once, after the daemon has left its rings. */

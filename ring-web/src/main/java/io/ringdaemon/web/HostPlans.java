@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What the cluster knows about hosts that are away, or may go. Any thread; nothing blocks. */
+/**
+ * What the cluster knows at one moment about hosts that are away, or may go. Any thread; nothing
+ * blocks.
+ */
 public interface HostPlans {
   HostPlans NONE = new HostPlans() {};
 
@@ -24,8 +27,11 @@ public interface HostPlans {
     return List.of();
   }
 
-  /** By host, what would stop without it, in whole sentences. It may leave hosts out. */
-  default Map<String, List<String>> wouldStop(Snapshot now) {
+  /** What would stop without a host, and what can't be known of that, in whole sentences. */
+  record Loss(List<String> stops, List<String> unknown) {}
+
+  /** By host. It may leave hosts out. */
+  default Map<String, Loss> wouldStop(Snapshot now) {
     return Map.of();
   }
 

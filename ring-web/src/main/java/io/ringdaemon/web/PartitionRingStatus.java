@@ -35,12 +35,16 @@ public record PartitionRingStatus(
     return ring.name();
   }
 
-  /** The owners of a partition that are healthy. */
-  public List<Instance> healthyOwners(int partition) {
+  /** The owners of a partition that are in the ring of instances. */
+  public List<Instance> owners(int partition) {
     return ring.owners(partition).stream()
         .flatMap(owner -> instances.instance(owner.instance()).stream())
-        .filter(instance -> instance.health().healthy())
         .toList();
+  }
+
+  /** The owners of a partition that are healthy. */
+  public List<Instance> healthyOwners(int partition) {
+    return owners(partition).stream().filter(instance -> instance.health().healthy()).toList();
   }
 
   /** Active partitions without a healthy owner: data written to them isn't read. */

@@ -61,6 +61,7 @@ public enum ProblemCode {
   TARGETS_UNSCRAPED(Scope.NODE),
   INTERNAL_ERROR(Scope.NODE),
   DAEMON_CRASHING(Scope.NODE),
+  DRAIN_FAILED(Scope.NODE),
 
   // These are only ever notices.
   UNEVEN_LAYOUT(Scope.RING),

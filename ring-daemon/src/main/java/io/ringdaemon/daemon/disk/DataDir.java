@@ -326,7 +326,7 @@ public final class DataDir implements AutoCloseable {
     return Optional.empty();
   }
 
-  Optional<String> readNow(Path file) throws IOException {
+  public Optional<String> readNow(Path file) throws IOException {
     if (!Files.exists(file)) {
       return Optional.empty();
     }

@@ -122,7 +122,7 @@ public final class Stores {
   }
 
   /** The connections to etcd that are open so far. */
-  List<EtcdStore> etcds() {
+  public List<EtcdStore> etcds() {
     return remotes.values().stream()
         .map(Remote::backend)
         .filter(EtcdStore.class::isInstance)

@@ -18,6 +18,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 
 /**
  * The planned absences of hosts, by their names (docs/dev/formats.md, "Maintenance"). Of two
@@ -41,6 +42,7 @@ public record Absences(NavigableMap<String, Entry> byHost) implements SmallValue
     CLAIMED,
     /** It has maintenance, until somebody ends that. */
     GRANTED,
+    /** The others still wait for it if {@code until} is after {@code written}. */
     ENDED,
     /** It has left for good, and only one other host remains. */
     LEFT_ONE
@@ -74,10 +76,19 @@ public record Absences(NavigableMap<String, Entry> byHost) implements SmallValue
 
   /** The hosts in this state, and their {@link Entry#until}. */
   NavigableMap<String, Instant> in(State state) {
+    return where(entry -> entry.state == state);
+  }
+
+  /** The hosts whose maintenance has ended, but whose return isn't complete: {@link HostReturn}. */
+  NavigableMap<String, Instant> returning() {
+    return where(entry -> entry.state == State.ENDED && entry.until > entry.written);
+  }
+
+  private NavigableMap<String, Instant> where(Predicate<Entry> wanted) {
     NavigableMap<String, Instant> found = new TreeMap<>();
     byHost.forEach(
         (host, entry) -> {
-          if (entry.state == state) {
+          if (wanted.test(entry)) {
             found.put(host, Instant.ofEpochMilli(entry.until));
           }
         });

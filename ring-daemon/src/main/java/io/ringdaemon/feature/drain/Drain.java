@@ -2,19 +2,19 @@ package io.ringdaemon.feature.drain;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
+import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.daemon.disk.CheckedLines;
-import io.ringdaemon.daemon.disk.FileFacts;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.feature.drain.Absences.State;
+import io.ringdaemon.feature.drain.DrainState.Drained;
+import io.ringdaemon.feature.drain.DrainWatch.Progress;
 import io.ringdaemon.feature.drain.SafeDrain.Wait;
-import io.ringdaemon.gossip.mesh.Mesh;
-import io.ringdaemon.gossip.mesh.Peer;
-import io.ringdaemon.gossip.mesh.PeerState;
-import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.store.etcd.EtcdStore;
 import io.ringdaemon.text.Failures;
+import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.internal.Lane;
@@ -24,8 +24,11 @@ import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.HostPlans;
 import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.Snapshot;
+import io.ringdaemon.web.Work;
 import io.ringdaemon.web.api.Gauges;
 import io.ringdaemon.web.api.Json;
+import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
@@ -33,7 +36,6 @@ import io.ringdaemon.web.http.Router;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,19 +56,7 @@ public final class Drain implements Feature {
   private static final Duration DEFAULT_LENGTH = Duration.ofHours(1);
   private static final Duration MAX_LENGTH = Duration.ofDays(30);
   private static final Duration CHECK = Duration.ofSeconds(1);
-
-  /** Who has drained the host, and what the file {@code drained} says then. */
-  private enum Cause {
-    NONE(""),
-    PLAIN("drained\n"),
-    SAFE("safe\n");
-
-    private final String text;
-
-    Cause(String text) {
-      this.text = text;
-    }
-  }
+  private static final int MAX_FAILURE = 600;
 
   private record Status(
       boolean drained,
@@ -77,51 +67,55 @@ public final class Drain implements Feature {
       List<String> waiting,
       boolean waitsInTurn) {}
 
+  /** {@code locks}: those of the {@code stops} that are only about locks. */
   private record Check(
-      boolean safe, List<String> moves, List<String> stops, List<String> unknown) {}
+      boolean safe,
+      List<String> moves,
+      List<String> stops,
+      List<String> locks,
+      List<String> unknown) {}
 
   /** What needs other daemons, and a ring that elects a leader. */
-  private record InCluster(Mesh mesh, Maintenance maintenance, HostReports reports) {}
+  private record InCluster(
+      Maintenance maintenance, HostReports reports, SafeDrain safeDrain, HostReturn hostReturn) {}
 
   private final NodeContext node;
-  private final Collection<RingRuntime> rings;
+  private final Map<String, RingRuntime> rings;
   private final ApplicationRings applications;
-  private final List<Feature> features;
+  private final WorkList work;
+  private final StoreMajorities stores;
   private final Optional<InCluster> cluster;
-  private final Outlook outlook;
-  private final Optional<SafeDrain> safeDrain;
-  private CompletableFuture<Response> lastChange =
-      CompletableFuture.completedFuture(Response.empty(204));
-  private Cause cause = Cause.NONE;
-  private long asked; // elapsed time at the last request to drain
+  private final DrainWatch watch;
+  private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(null);
+  private DrainState state = new DrainState.Working();
+
+  /** Why a safe drain has given up, until one succeeds or an operator undoes. */
+  private volatile Optional<String> failure = Optional.empty();
 
   private Drain(
       NodeContext node,
       Map<String, RingRuntime> rings,
       ApplicationRings applications,
-      List<Feature> features,
-      Optional<InCluster> cluster) {
+      List<EtcdStore> etcds,
+      List<Feature> features) {
     this.node = node;
-    this.rings = rings.values();
+    this.rings = rings;
     this.applications = applications;
-    this.features = features;
-    this.cluster = cluster;
-    this.outlook =
-        new Outlook(
-            node.clusterWorld(),
-            rings,
-            features,
-            () -> cluster.map(it -> it.maintenance.known()).orElse(Absences.NONE),
-            () -> cluster.map(it -> it.reports.latest()).orElse(Map.of()));
-    this.safeDrain =
-        cluster.map(
-            it ->
-                new SafeDrain(
-                    node.clusterWorld(),
-                    it.mesh.self().id().name(),
-                    it.maintenance,
-                    it.reports,
-                    outlook));
+    this.work = new WorkList(node.world(), features);
+    this.stores =
+        new StoreMajorities(
+            node.world().loop(),
+            etcds,
+            rings.values().stream().anyMatch(it -> it.store().kvstore().store() == Store.CONSUL));
+    this.cluster =
+        node.config()
+            .jobRing()
+            .map(rings::get)
+            .filter(it -> it.member().election().isPresent() || it.member().majority().isPresent())
+            .flatMap(ring -> node.gossip().map(gossip -> inCluster(gossip, ring)));
+    this.watch =
+        new DrainWatch(
+            node, rings.values(), applications, work, stores, cluster.map(InCluster::reports));
   }
 
   /** Reads files, so it blocks. {@code features} may still grow. */
@@ -129,58 +123,59 @@ public final class Drain implements Feature {
       NodeContext node,
       Map<String, RingRuntime> rings,
       ApplicationRings applications,
+      List<EtcdStore> etcds,
       List<Feature> features) {
-    Optional<InCluster> cluster =
-        node.config()
-            .jobRing()
-            .map(rings::get)
-            .filter(it -> it.member().election().isPresent() || it.member().majority().isPresent())
-            .flatMap(
-                ring ->
-                    node.gossip()
-                        .map(gossip -> inCluster(node, gossip, ring, rings.values(), features)));
-    Drain drain = new Drain(node, rings, applications, features, cluster);
-    long size = FileFacts.size(node.dataDir().resolve("drained"));
-    if (size > 0) {
-      Cause saved = size == Cause.SAFE.text.length() ? Cause.SAFE : Cause.PLAIN;
+    Drain drain = new Drain(node, rings, applications, etcds, features);
+    if (DrainState.read(node.dataDir(), node.world().nanoTime()) instanceof Drained saved) {
       node.world().loop().execute(() -> drain.set(saved)); // in a lane, the rings could start first
     }
     return drain;
   }
 
-  private static InCluster inCluster(
-      NodeContext node,
-      Gossip gossip,
-      RingRuntime ring,
-      Collection<RingRuntime> rings,
-      List<Feature> features) {
+  private InCluster inCluster(Gossip gossip, RingRuntime ring) {
     var file = new CheckedLines(node.dataDir(), node.dataDir().resolve("maintenance"));
     Absences saved = Absences.ofLines(file.read().stream().filter(it -> !it.isEmpty()).toList());
+    String self = node.self().name();
     return node.create(
         () -> {
           var maintenance = new Maintenance(node, gossip, ring, file, saved);
+          var reports =
+              new HostReports(
+                  node.world(), gossip, rings.values(), work, stores, maintenance::save);
           return new InCluster(
-              gossip.mesh(),
               maintenance,
-              new HostReports(node.world(), gossip, rings, features, maintenance::save));
+              reports,
+              new SafeDrain(node.clusterWorld(), self, maintenance, reports),
+              new HostReturn(node.world()::nanoTime, self, maintenance));
         });
   }
 
+  /** For one snapshot. Any thread. */
   public HostPlans plans() {
-    return outlook;
+    return outlook(work::recent);
   }
 
-  private void set(Cause next) {
-    cause = next;
-    asked = node.world().nanoTime();
-    rings.forEach(ring -> ring.member().drain(next != Cause.NONE));
-    applications.drain(next != Cause.NONE);
+  private Outlook outlook(Supplier<List<Work>> all) {
+    return new Outlook(
+        rings, absences(), all, () -> cluster.map(it -> it.reports.latest()).orElse(Map.of()));
+  }
+
+  private Absences absences() {
+    return cluster.map(it -> it.maintenance.known()).orElse(Absences.NONE);
+  }
+
+  private void set(DrainState next) {
+    state = next;
+    rings.values().forEach(ring -> ring.member().drain(next instanceof Drained));
+    applications.drain(next instanceof Drained);
   }
 
   /** Each ring reports its drained instances. */
   @Override
   public Optional<Summary> summary() {
-    List<Finding> found = new ArrayList<>(outlook.findings());
+    List<Finding> found =
+        new ArrayList<>(outlook(work::recent).findings(node.clusterWorld().now()));
+    failure.map(this::failedDrain).ifPresent(found::add);
     cluster
         .flatMap(it -> it.reports.diskFailure())
         .filter(any -> node.dataDir().trouble().isEmpty())
@@ -199,12 +194,23 @@ public final class Drain implements Feature {
         : Optional.of(new Summary("Hosts", "/memberlist", found));
   }
 
+  private Finding failedDrain(String why) {
+    return new Finding(
+            ProblemCode.DRAIN_FAILED,
+            Finding.Level.WARNING,
+            "drain failed",
+            "A safe drain of %s has given up. %s".formatted(Wording.shown(node.self().name()), why),
+            "The host wasn't turned off, so the update or reboot that it was meant for is missing.",
+            "Remove the cause, and repeat it. To end this warning without that, run \"ring-daemon drain --undo\" there.")
+        .withSubject(node.self().name());
+  }
+
   @Override
   public Optional<MultiCollector> metrics() {
     return Optional.of(
         () ->
             new Gauges<>(
-                    List.copyOf(outlook.maintenance().entrySet()),
+                    List.copyOf(absences().in(State.GRANTED).entrySet()),
                     it -> Labels.of("node", it.getKey()))
                 .add(
                     "ring_daemon_maintenance_until_timestamp_seconds",
@@ -214,13 +220,19 @@ public final class Drain implements Feature {
   }
 
   @Override
-  public void routes(Router router, DaemonState state) {
-    cluster.ifPresent(it -> node.work().execute(Lane.OPERATIONS, () -> watch(it, state)));
+  public void routes(Router router, DaemonState daemon) {
+    Supplier<Snapshot> now = daemon::snapshot;
+    cluster.ifPresent(
+        it ->
+            node.work()
+                .execute(
+                    Lane.OPERATIONS,
+                    () -> PeriodicTask.start(node.world(), CHECK, 0.1, () -> tick(it, now))));
     router
-        .get(PATH, request -> onLoop(request, () -> status(List.of(), Wait.NONE).now()))
-        .get(PATH + "/check", request -> onLoop(request, () -> check(state)))
-        .on("PUT", PATH, request -> begin(request, state))
-        .on("DELETE", PATH, request -> inTurn(request, () -> undo(isSafe(request), state)))
+        .get(PATH, request -> onLoop(request, () -> status(List.of(), Wait.NONE, now).now()))
+        .get(PATH + "/check", request -> onLoop(request, () -> check(now)))
+        .on("PUT", PATH, request -> begin(request, now))
+        .on("DELETE", PATH, request -> inTurn(request, () -> undo(request, now)))
         .on(
             "DELETE",
             "/api/v1/maintenance/{node}",
@@ -228,8 +240,8 @@ public final class Drain implements Feature {
   }
 
   private CompletionStage<Response> onLoop(
-      Request request, Supplier<CompletionStage<Response>> work) {
-    return node.work().submit(Ticket.of(Lane.OPERATIONS), request.clientHasGone(), work);
+      Request request, Supplier<CompletionStage<Response>> task) {
+    return node.work().submit(Ticket.of(Lane.OPERATIONS), request.clientHasGone(), task);
   }
 
   /**
@@ -240,8 +252,10 @@ public final class Drain implements Feature {
     return onLoop(
         request,
         () -> {
-          lastChange = lastChange.handle((done, failure) -> "").thenCompose(any -> change.get());
-          return lastChange.copy();
+          CompletableFuture<Response> next =
+              lastChange.handle((done, failed) -> "").thenCompose(any -> change.get());
+          lastChange = next;
+          return next.copy();
         });
   }
 
@@ -253,24 +267,33 @@ public final class Drain implements Feature {
     return !safe.equals("false");
   }
 
-  private CompletionStage<Response> check(DaemonState state) {
+  /** Asks all hosts and the stores what would stop without this host. */
+  private CompletionStage<Impact> impact(Supplier<Snapshot> now) {
     return cluster
         .map(it -> it.reports.refresh())
         .orElse(CompletableFuture.completedFuture(null))
-        .thenApplyAsync(
-            done -> {
-              Impact impact = outlook.ofSelf(state.snapshot());
-              return Json.response(
-                  200,
-                  new Check(
-                      impact.stops().isEmpty(), impact.moves(), impact.stops(), impact.unknown()));
-            },
-            node.answers());
+        .thenCombine(
+            stores.check(),
+            (done, ofStores) -> outlook(work::current).ofSelf(now.get()).and(ofStores));
   }
 
-  private CompletionStage<Response> begin(Request request, DaemonState state) {
+  private CompletionStage<Response> check(Supplier<Snapshot> now) {
+    return impact(now)
+        .thenApply(
+            it ->
+                Json.response(
+                    200,
+                    new Check(
+                        it.stopsAndLocks().isEmpty(),
+                        it.moves(),
+                        it.stopsAndLocks(),
+                        it.locks(),
+                        it.unknown())));
+  }
+
+  private CompletionStage<Response> begin(Request request, Supplier<Snapshot> now) {
     if (!isSafe(request)) {
-      return inTurn(request, () -> setAndSave(Cause.PLAIN));
+      return inTurn(request, () -> drain(/* isSafe= */ false, now));
     }
     Duration length =
         request
@@ -284,78 +307,72 @@ public final class Drain implements Feature {
                     HttpProblem.invalidParameter(
                         "for", "\"for\" must be a duration from 1s to 720h, such as 90m."));
     SafeDrain safe =
-        safeDrain.orElseThrow(
-            () ->
-                new HttpProblem(
-                    409,
-                    "A safe drain needs gossip between the daemons, and a ring that elects a leader. With etcd or Consul, set memberlist.join_through_store."));
+        cluster
+            .map(InCluster::safeDrain)
+            .orElseThrow(
+                () ->
+                    new HttpProblem(
+                        409,
+                        "A safe drain needs gossip between the daemons, and a ring that elects a leader. With etcd or Consul, set memberlist.join_through_store."));
     return inTurn(
         request,
         () ->
-            safe.refusal(state.snapshot())
+            safe.refusal(now.get())
                 .map(why -> Response.problem(409, why).now())
                 .orElseGet(
-                    () -> safe.attempt(state::snapshot, length).thenCompose(this::drainUnless)));
+                    () ->
+                        safe.attempt(now, () -> impact(now), length)
+                            .thenCompose(wait -> drainUnless(wait, now))));
   }
 
-  private CompletionStage<Response> drainUnless(Wait wait) {
+  private CompletionStage<Response> drainUnless(Wait wait, Supplier<Snapshot> now) {
     return wait.reasons().isEmpty()
-        ? setAndSave(cause == Cause.PLAIN ? Cause.PLAIN : Cause.SAFE)
-        : status(List.of(), wait).now();
+        ? drain(/* isSafe= */ true, now)
+        : status(List.of(), wait, now).now();
   }
 
-  /**
-   * {@code onlySafe}: a host that a plain drain has drained stays so, and only its maintenance
-   * ends.
-   */
-  private CompletionStage<Response> undo(boolean onlySafe, DaemonState state) {
-    Cause next = onlySafe && cause == Cause.PLAIN ? Cause.PLAIN : Cause.NONE;
-    boolean endsNow = next == Cause.PLAIN || state.snapshot().node().notReady().isEmpty();
+  private CompletionStage<Response> drain(boolean isSafe, Supplier<Snapshot> now) {
+    Drained next = state.afterDrain(isSafe, node.world().nanoTime());
+    watch.onDrain(next);
+    return setAndSave(next, now);
+  }
+
+  /** A host that stays drained won't return soon, so no other host waits for it. */
+  private CompletionStage<Response> undo(Request request, Supplier<Snapshot> now) {
+    boolean onlySafe = isSafe(request);
+    Optional<String> reported =
+        request.query().first("failed").map(it -> Printable.text(it, MAX_FAILURE, ' '));
+    failure = onlySafe && reported.isEmpty() ? failure : reported;
+    DrainState next = state.afterUndo(onlySafe);
     return cluster
-        .filter(any -> endsNow)
-        .map(it -> it.maintenance.end(node.self().name()))
-        .orElse(CompletableFuture.completedFuture(false))
-        .handle((done, failure) -> "") // watch() tries again
-        .thenCompose(any -> setAndSave(next));
+        .<CompletionStage<?>>map(
+            it ->
+                next instanceof Drained || maintenanceUntil().isEmpty()
+                    ? it.maintenance.end(node.self().name())
+                    : it.hostReturn.advance(/* isDrained= */ false, now))
+        .orElse(CompletableFuture.completedFuture(null))
+        .handle((done, failed) -> "") // tick() tries again
+        .thenCompose(any -> setAndSave(next, now));
   }
 
   private CompletionStage<Response> endMaintenance(String host) {
+    Absences known = absences();
     return cluster
-        .filter(any -> outlook.maintenance().containsKey(host))
-        .map(it -> it.maintenance.end(host).thenApply(done -> Response.empty(204)))
+        .filter(
+            any -> known.in(State.GRANTED).containsKey(host) || known.returning().containsKey(host))
+        .map(
+            it ->
+                it.maintenance
+                    .write(host, State.ENDED, Duration.ZERO)
+                    .thenApply(done -> Response.empty(204)))
         .orElseGet(() -> Response.problem(404, "That host isn't in maintenance.").now());
   }
 
-  /** Ends this host's maintenance once it takes work again, and what a later host has outdated. */
-  private void watch(InCluster parts, DaemonState state) {
-    var unused =
-        PeriodicTask.start(
-            node.world(),
-            CHECK,
-            0.1,
-            () -> {
-              String self = node.self().name();
-              Absences known = parts.maintenance.known();
-              if (cause == Cause.NONE
-                  && lastChange.isDone()
-                  && known.in(State.GRANTED).containsKey(self)
-                  && state.snapshot().node().notReady().isEmpty()) {
-                lastChange = endMaintenance(self).toCompletableFuture();
-              }
-              known
-                  .in(State.LEFT_ONE)
-                  .forEach(
-                      (host, left) -> {
-                        if (runningDaemons(parts.mesh)
-                            .anyMatch(it -> it.life() > left.toEpochMilli())) {
-                          var unusedToo = parts.maintenance.end(host);
-                        }
-                      });
-            });
-  }
-
-  private static Stream<NodeLife> runningDaemons(Mesh mesh) {
-    return mesh.peers().stream().filter(it -> it.state().reachable()).map(Peer::id);
+  private void tick(InCluster parts, Supplier<Snapshot> now) {
+    if (lastChange.isDone()) {
+      lastChange = parts.hostReturn.advance(state instanceof Drained, now).toCompletableFuture();
+    }
+    parts.maintenance.endOutdated();
   }
 
   /** This host leaves for good. Never fails. Any thread. */
@@ -365,53 +382,50 @@ public final class Drain implements Feature {
             Ticket.of(Lane.OPERATIONS),
             () -> false,
             () ->
-                cluster.map(this::retire).orElse(CompletableFuture.completedFuture(Absences.NONE)))
-        .handle((done, failure) -> null);
-  }
-
-  private CompletionStage<Absences> retire(InCluster parts) {
-    long others =
-        parts.mesh.peers().stream()
-            .filter(it -> it.state() != PeerState.LEFT)
-            .map(it -> it.id().name())
-            .distinct()
-            .count();
-    return parts.maintenance.announce(others == 1 ? State.LEFT_ONE : State.ENDED, Duration.ZERO);
+                cluster
+                    .map(it -> it.maintenance.retire())
+                    .orElse(CompletableFuture.completedFuture(Absences.NONE)))
+        .handle((done, failed) -> null);
   }
 
   /** A broken disk is a reason to drain a host, so it is only a warning. */
-  private CompletionStage<Response> setAndSave(Cause next) {
+  private CompletionStage<Response> setAndSave(DrainState next, Supplier<Snapshot> now) {
     set(next);
-    return node.dataDir()
-        .write(node.dataDir().resolve("drained"), () -> next.text)
-        .handleAsync(
-            (saved, failure) ->
-                status(
-                    failure == null
-                        ? List.of()
-                        : List.of(
+    return next.save(node.dataDir())
+        .handle(
+            (saved, failed) ->
+                Stream.ofNullable(failed)
+                    .map(
+                        it ->
                             "A restart undoes this, because it can't be saved: "
-                                + Failures.message(failure)),
-                    Wait.NONE),
+                                + Failures.message(it))
+                    .toList())
+        .thenApplyAsync(
+            warnings -> status(warnings, Wait.NONE, now),
             step -> node.work().execute(Lane.OPERATIONS, step));
   }
 
-  private Response status(List<String> more, Wait wait) {
-    boolean drained = cause != Cause.NONE;
-    DrainProgress progress =
-        drained
-            ? DrainProgress.ofDrain(
-                rings, features, applications, Duration.ofNanos(node.world().nanoTime() - asked))
-            : DrainProgress.ofWork(rings, features);
-    Instant until = outlook.maintenance().get(node.self().name());
+  private Optional<Instant> maintenanceUntil() {
+    return Optional.ofNullable(absences().in(State.GRANTED).get(node.self().name()));
+  }
+
+  private Response status(List<String> more, Wait wait, Supplier<Snapshot> now) {
+    Optional<Instant> until = maintenanceUntil();
+    Progress progress =
+        state instanceof Drained drained
+            ? watch.of(drained, until.isPresent(), now)
+            : watch.ofWork();
+    if (state instanceof Drained && until.isPresent() && progress.isFinished()) {
+      failure = Optional.empty();
+    }
     return Json.response(
         200,
         new Status(
-            drained,
+            state instanceof Drained,
             progress.remaining(),
             Stream.concat(more.stream(), progress.warnings().stream()).toList(),
             progress.unconfirmed(),
-            until == null ? null : Json.time(until),
+            until.map(Json::time).orElse(null),
             wait.reasons(),
             wait.isInTurn()));
   }

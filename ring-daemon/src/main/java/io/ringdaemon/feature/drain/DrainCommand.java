@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -26,10 +27,11 @@ import tools.jackson.databind.JsonNode;
       "Hand over this host's work before maintenance",
       "",
       "Other hosts take the lead, keys, services and scrape targets. Cron jobs that have begun run to"
-          + " their end. Returns when its services run elsewhere and its registered processes have handed over"
-          + " their data, so that it may be turned off. It stays drained after a restart.",
+          + " their end. Returns when the work has proved itself elsewhere and its registered processes have"
+          + " handed over their data, so that it may be turned off. It stays drained after a restart.",
       "",
-      "With --safe it first waits until nothing would stop, and no other host is in maintenance."
+      "It refuses if work would stop. With --safe it waits until none would, and until the last host is back"
+          + " from its maintenance."
     },
     footer = {
       "",
@@ -65,6 +67,9 @@ public final class DrainCommand extends ClientCommand {
           "Wait for this host's turn, and keep on_problem silent about it. Undone if it fails.")
   private boolean safe;
 
+  @Option(names = "--force", description = "Drain even if work will stop.")
+  private boolean force;
+
   @Option(
       names = "--for",
       paramLabel = "DURATION",
@@ -78,9 +83,14 @@ public final class DrainCommand extends ClientCommand {
           "Give up after this time (default: never; with --safe 30m, plus the turns of other hosts).")
   private String timeout = "";
 
+  private static final int MAX_REASON = 500;
+
   private final Set<String> said = new HashSet<>();
   private volatile boolean isInterrupted;
   private Optional<Duration> timeLeft = Optional.empty();
+
+  /** An earlier command has the maintenance, or may have it, so this one must undo nothing. */
+  private boolean isRepeat = true;
 
   @Override
   protected int ask(DaemonClient daemon) {
@@ -90,6 +100,10 @@ public final class DrainCommand extends ClientCommand {
           check
               ? "--check changes nothing, so leave out --safe and --undo."
               : "--for needs --safe.");
+    }
+    if (force && (check || undo || safe)) {
+      throw new ParameterException(
+          commandLine(), "--force is for a plain drain, so leave out --check, --safe and --undo.");
     }
     duration("--for", length);
     timeLeft =
@@ -102,14 +116,32 @@ public final class DrainCommand extends ClientCommand {
     if (check) {
       return printCheck(impact.orFail().body());
     }
-    if (safe) {
+    if (!force) {
       say("Unknown: ", impact.orFail().body().path("unknown"));
+    }
+    if (safe) {
       return drainSafely(daemon);
+    }
+    if (!force && stopsWork(impact.body()) && !isDrained(status(daemon))) {
+      say("Would stop: ", impact.body().path("stops"));
+      print(
+          impact.body(),
+          "This host wasn't drained, because work would stop. To drain it anyway: ring-daemon drain --force");
+      return ExitCode.NO;
     }
     say("This will stop: ", impact.body().path("stops"));
     JsonNode status = await(daemon, daemon.change("PUT", PATH, null).orFail().body());
     print(status, outcome(status));
     return isSafe(status) ? ExitCode.OK : ExitCode.NO;
+  }
+
+  /** Held locks don't count, because their programs may not mind. */
+  private static boolean stopsWork(JsonNode impact) {
+    return impact.path("stops").size() > impact.path("locks").size();
+  }
+
+  private static JsonNode status(DaemonClient daemon) {
+    return daemon.get(PATH).orFail().body();
   }
 
   private Optional<Duration> duration(String option, String text) {
@@ -151,51 +183,109 @@ public final class DrainCommand extends ClientCommand {
 
   private int drainSafely(DaemonClient daemon) {
     Signals.handle(any -> isInterrupted = true, "INT", "TERM", "HUP");
+    JsonNode status;
+    try {
+      status = takeTurn(daemon);
+    } catch (CommandFailure failure) {
+      giveUp(
+          daemon, failure.exitCode() == ExitCode.USAGE ? "" : String.valueOf(failure.getMessage()));
+      throw failure;
+    }
+    if (isDone(status)) {
+      print(status, outcome(status));
+      return ExitCode.OK;
+    }
+    String why =
+        Stream.of("waiting", "warnings", "unconfirmed", "remaining")
+            .map(field -> String.join(" ", lines(status.path(field))))
+            .filter(it -> !it.isEmpty())
+            .findFirst()
+            .orElse("");
+    boolean isStoppedByOperator = isInterrupted || !(isDrained(status) || isWaiting(status));
+    giveUp(daemon, isStoppedByOperator ? "" : why);
+    if (isRepeat) {
+      print(status, "It isn't safe to turn this host off. Its earlier drain stays as it was.");
+    } else if (isWaiting(status)) {
+      print(status, "This host wasn't drained. " + why);
+    } else {
+      print(status, "It isn't safe to turn this host off, so the drain is undone.");
+    }
+    return ExitCode.NO;
+  }
+
+  /**
+   * Waits for the maintenance and for the work, and returns the last status. A repeat looks at the
+   * work first, and changes the length of the maintenance only if all is well.
+   */
+  private JsonNode takeTurn(DaemonClient daemon) {
     String path =
         PATH + "?safe=true" + (length.isEmpty() ? "" : "&for=" + PercentEncoding.encode(length));
-    boolean isDone = false;
-    try {
-      JsonNode status = daemon.changeWithin("PUT", path, ATTEMPT).orFail().body();
-      while (!status.path("waiting").isEmpty()) {
-        say("Waiting: ", status.path("waiting"));
-        long began = ticker().nanoTime();
-        boolean counts = !status.path("waitsInTurn").asBoolean(false) || !timeout.isEmpty();
-        if (!mayGoOn()) {
-          print(
-              status,
-              "This host wasn't drained. " + String.join(" ", lines(status.path("waiting"))));
-          return ExitCode.NO;
+    boolean isUnanswered = false; // the last request, which may have begun the drain
+    while (true) {
+      long began = ticker().nanoTime();
+      JsonNode status = status(daemon);
+      isRepeat = !isUnanswered && isDrained(status) && status.hasNonNull("maintenanceUntil");
+      if (isRepeat) {
+        status = await(daemon, status);
+        if (!isDone(status)) {
+          return status;
         }
-        ticker().pause(POLL);
+      }
+      try {
         status = daemon.changeWithin("PUT", path, ATTEMPT).orFail().body();
-        spend(counts ? ticker().since(began) : Duration.ZERO);
+      } catch (CommandFailure failure) {
+        if (isRepeat || isUnanswered || !failure.temporary()) {
+          throw failure;
+        }
+        isUnanswered = true; // an upgrade of the package restarts the daemon
+        continue;
       }
-      status = await(daemon, status);
-      isDone =
-          isSafe(status)
-              && status.path("unconfirmed").isEmpty()
-              && status.hasNonNull("maintenanceUntil")
-              && !isInterrupted;
-      print(
-          status,
-          isDone
-              ? outcome(status)
-              : "It isn't safe to turn this host off, so the drain is undone.");
-      return isDone ? ExitCode.OK : ExitCode.NO;
-    } finally {
-      if (!isDone) {
-        undoAfterFailure(daemon);
+      isUnanswered = false;
+      if (!isWaiting(status)) {
+        return await(daemon, status);
       }
+      say("Waiting: ", status.path("waiting"));
+      if (!mayGoOn()) {
+        return status;
+      }
+      ticker().pause(POLL);
+      boolean counts = !status.path("waitsInTurn").asBoolean(false) || !timeout.isEmpty();
+      spend(counts ? ticker().since(began) : Duration.ZERO);
     }
   }
 
-  private void undoAfterFailure(DaemonClient daemon) {
+  private static boolean isWaiting(JsonNode status) {
+    return !status.path("waiting").isEmpty();
+  }
+
+  private boolean isDone(JsonNode status) {
+    return isSafe(status)
+        && !isWaiting(status)
+        && status.path("unconfirmed").isEmpty()
+        && status.hasNonNull("maintenanceUntil")
+        && !isInterrupted;
+  }
+
+  /**
+   * Undoes what this command has begun. The daemon reports {@code why}, unless that is empty. Exit
+   * code 1 means that nothing stays drained, so a failure here has another.
+   */
+  private void giveUp(DaemonClient daemon, String why) {
+    if (isRepeat) {
+      return;
+    }
+    String reason = PercentEncoding.encode(Printable.text(why, MAX_REASON, ' '));
+    String query = "?safe=true" + (why.isEmpty() ? "" : "&failed=" + reason);
     try {
-      daemon.changeWithin("DELETE", PATH + "?safe=true", ATTEMPT).orFail();
+      daemon.changeWithin("DELETE", PATH + query, ATTEMPT).orFail();
     } catch (CommandFailure failure) {
-      err()
-          .println(
-              "ring-daemon: The host may still be drained. When the daemon answers, run: ring-daemon drain --undo --safe");
+      if (!failure.temporary()) {
+        return; // who may not undo a drain hasn't begun one
+      }
+      throw new CommandFailure(
+          ExitCode.UNREACHABLE,
+          failure.getMessage()
+              + " The host may still be drained. When the daemon answers, run: ring-daemon drain --undo --safe");
     }
   }
 
@@ -220,7 +310,7 @@ public final class DrainCommand extends ClientCommand {
     do {
       long began = ticker().nanoTime();
       ticker().pause(POLL);
-      status = daemon.get(PATH).orFail().body();
+      status = status(daemon);
       spend(ticker().since(began));
       say("Waiting: ", status.path("remaining"));
       say("", status.path("warnings"));

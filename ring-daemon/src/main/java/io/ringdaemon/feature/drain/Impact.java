@@ -9,24 +9,32 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * What would become of the users' work without some hosts, one sentence each.
  *
+ * @param locks those that are held there. They don't move, but may be of no importance
  * @param unknown what this daemon can't tell. It is no reason to keep a host running
  */
-record Impact(List<String> moves, List<String> stops, List<String> unknown) {
+record Impact(List<String> moves, List<String> stops, List<String> locks, List<String> unknown) {
+  static final Impact NONE = new Impact(List.of(), List.of(), List.of(), List.of());
+
   private static final int MAX_LINES = 50;
 
   /**
    * What only a host itself knows.
    *
    * @param obstacle why it can't lead; empty if nothing is known against it
-   * @param offers see {@link Feature#offers}
+   * @param offers by {@link Work#id}
+   * @param ofStores what would become of its stores without it
    */
-  record Report(String obstacle, Set<Long> offers) {}
+  record Report(String obstacle, Map<Long, Work.Offer> offers, Impact ofStores) {
+    Work.Offer offerFor(Work work) {
+      return isJob(work) ? offers.getOrDefault(work.id(), Work.Offer.NONE) : Work.Offer.NONE;
+    }
+  }
 
   /**
    * A ring of daemons that elects a leader.
@@ -53,15 +61,41 @@ record Impact(List<String> moves, List<String> stops, List<String> unknown) {
   static Impact of(Cluster cluster, Set<String> gone) {
     Set<String> staying = new TreeSet<>(cluster.available);
     staying.removeAll(gone);
-    var found = new Impact(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    var found =
+        new Impact(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     cluster.leads.forEach(it -> found.addLead(it, gone, staying, cluster.reports));
     cluster.work.stream()
-        .filter(it -> !Collections.disjoint(it.held().keySet(), gone))
+        .filter(it -> !Collections.disjoint(it.places().held().keySet(), gone))
         .forEach(it -> found.addWork(it, gone, staying, cluster.reports));
     return new Impact(
         shortened(found.moves, MAX_LINES),
         shortened(found.stops, MAX_LINES),
+        shortened(found.locks, MAX_LINES),
         shortened(found.unknown, MAX_LINES));
+  }
+
+  static Impact ofStop(String sentence) {
+    return new Impact(List.of(), List.of(sentence), List.of(), List.of());
+  }
+
+  static Impact ofUnknown(String sentence) {
+    return new Impact(List.of(), List.of(), List.of(), List.of(sentence));
+  }
+
+  Impact and(Impact other) {
+    return new Impact(
+        both(moves, other.moves),
+        both(stops, other.stops),
+        both(locks, other.locks),
+        both(unknown, other.unknown));
+  }
+
+  List<String> stopsAndLocks() {
+    return both(stops, locks);
+  }
+
+  private static List<String> both(List<String> first, List<String> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
   }
 
   /** The first lines, and how many were left out. */
@@ -98,40 +132,62 @@ record Impact(List<String> moves, List<String> stops, List<String> unknown) {
     }
   }
 
+  private static boolean isJob(Work work) {
+    return work.kind() == Work.Kind.SERVICE || work.kind() == Work.Kind.CRON_JOB;
+  }
+
   private void addWork(
       Work work, Set<String> gone, Set<String> staying, Map<String, Report> reports) {
+    Work.Places places = work.places();
     String name = work.kind().word() + " " + Wording.shown(work.name());
-    boolean isJob = work.kind() == Work.Kind.SERVICE || work.kind() == Work.Kind.CRON_JOB;
-    long id = Work.idOf(work.name());
-    Predicate<String> offers =
-        host -> isJob && reports.containsKey(host) && reports.get(host).offers.contains(id);
+    Function<String, Work.Offer> offer =
+        host -> reports.containsKey(host) ? reports.get(host).offerFor(work) : Work.Offer.NONE;
+    List<String> failing = staying.stream().filter(places.failing()::contains).toList();
+    List<String> refused =
+        staying.stream().filter(it -> offer.apply(it) == Work.Offer.REFUSED).toList();
     long room =
         staying.stream()
-            .mapToLong(it -> offers.test(it) ? 1 : work.room().getOrDefault(it, 0L))
+            .filter(it -> !failing.contains(it) && !refused.contains(it))
+            .mapToLong(
+                it -> offer.apply(it) == Work.Offer.NONE ? places.room().getOrDefault(it, 0L) : 1)
             .sum();
-    long held = gone.stream().mapToLong(it -> work.held().getOrDefault(it, 0L)).sum();
-    if (room >= work.size()) {
+    String cause =
+        naming(" It keeps failing on ", failing)
+            + naming(" It was refused or couldn't start on ", refused);
+    if (work.kind() == Work.Kind.LOCK) {
+      locks.add("The %s is held from this host, and a drain doesn't move locks.".formatted(name));
+    } else if (room >= places.size()) {
+      long held = gone.stream().mapToLong(it -> places.held().getOrDefault(it, 0L)).sum();
       moves.add(
-          work.kind() == Work.Kind.POOL
-              ? "%s of the %s.".formatted(Wording.count(held, "item", "items"), name)
-              : (work.kind() == Work.Kind.RING ? "The keys of the %s." : "The %s.")
-                  .formatted(name));
-    } else if (work.kind() == Work.Kind.CRON_JOB && gone.containsAll(work.room().keySet())) {
+          switch (work.kind()) {
+            case POOL -> "%s of the %s.".formatted(Wording.count(held, "item", "items"), name);
+            case RING -> "The keys of the %s.".formatted(name);
+            default -> "The %s.".formatted(name);
+          });
+    } else if (work.kind() == Work.Kind.CRON_JOB
+        && cause.isEmpty()
+        && gone.containsAll(places.room().keySet())) {
       unknown.add("No other host has asked for the %s yet.".formatted(name));
-    } else if (isJob && !reports.keySet().containsAll(staying)) {
+    } else if (isJob(work) && !reports.keySet().containsAll(staying)) {
       unknown.add("Not all hosts have said whether they can run the %s.".formatted(name));
     } else {
-      stops.add(
-          switch (work.kind()) {
-            case SERVICE, CRON_JOB -> "No other host can run the %s.".formatted(name);
-            case POOL ->
-                "No other worker has room for %s of the %s."
-                    .formatted(Wording.count(work.size() - room, "item", "items"), name);
-            case ELECTION -> "The %s has no candidate on another host.".formatted(name);
-            case RING -> "The %s has no healthy instance on another host.".formatted(name);
-            case LOCK ->
-                "The %s is held from this host, and a drain doesn't move locks.".formatted(name);
-          });
+      stops.add(withoutPlace(work.kind(), name, places.size() - room) + cause);
     }
+  }
+
+  private static String naming(String beginning, List<String> hosts) {
+    return hosts.isEmpty() ? "" : beginning + Wording.names(hosts) + ".";
+  }
+
+  private static String withoutPlace(Work.Kind kind, String name, long missing) {
+    return switch (kind) {
+      case POOL ->
+          "No other worker has room for %s of the %s."
+              .formatted(Wording.count(missing, "item", "items"), name);
+      case ELECTION -> "The %s has no candidate on another host.".formatted(name);
+      case RING -> "The %s has no healthy instance on another host.".formatted(name);
+      case PARTITION -> "The %s has no healthy owner on another host.".formatted(name);
+      default -> "No other host can run the %s.".formatted(name);
+    };
   }
 }

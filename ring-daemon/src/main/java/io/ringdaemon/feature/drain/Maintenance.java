@@ -8,6 +8,7 @@ import io.ringdaemon.election.Majority;
 import io.ringdaemon.feature.drain.Absences.State;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
+import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.node.NodeLife;
@@ -111,6 +112,30 @@ final class Maintenance {
     return entry == null || entry.state() == State.ENDED
         ? CompletableFuture.completedFuture(false)
         : write(host, State.ENDED, Duration.ZERO).thenApply(done -> true);
+  }
+
+  /** Ends the entry of a host that has left one other behind, once a later host has joined. */
+  void endOutdated() {
+    known
+        .in(State.LEFT_ONE)
+        .forEach(
+            (host, left) -> {
+              if (mesh.peers().stream()
+                  .anyMatch(it -> it.state().reachable() && it.id().life() > left.toEpochMilli())) {
+                var unused = end(host);
+              }
+            });
+  }
+
+  /** This host leaves for good. */
+  CompletionStage<Absences> retire() {
+    long others =
+        mesh.peers().stream()
+            .filter(it -> it.state() != PeerState.LEFT)
+            .map(it -> it.id().name())
+            .distinct()
+            .count();
+    return announce(others == 1 ? State.LEFT_ONE : State.ENDED, Duration.ZERO);
   }
 
   /** The other hosts that have the maintenance, or ask for it. */

@@ -4,20 +4,20 @@ import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.model.InstanceDesc;
+import io.ringdaemon.partition.PartitionDesc;
+import io.ringdaemon.partition.PartitionState;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Operation;
-import io.ringdaemon.time.World;
-import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.HostPlans;
 import io.ringdaemon.web.MemberStatus;
+import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Snapshot;
 import io.ringdaemon.web.Work;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,15 +25,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the state of the cluster for {@link Impact}, and shows the hosts' maintenance.
+ * The state of the cluster at one moment, as {@link Impact} needs it, and the hosts' maintenance.
+ * The work and the reports are collected when they are first read, because most requests don't need
+ * them.
  *
  * <p><b>Threading:</b> any thread.
  */
@@ -42,55 +44,80 @@ final class Outlook implements HostPlans {
   private static final int MAX_HOSTS = Mesh.MAX_SMALL_CLUSTER;
 
   private static final int MAX_SENTENCES = 3;
-  private static final long CACHE_NANOS = Duration.ofSeconds(1).toNanos();
 
-  private record Collected(long at, List<Work> work) {}
-
-  private final World world;
   private final Map<String, RingRuntime> rings;
-  private final List<Feature> features;
-  private final Supplier<Absences> absences;
-  private final Supplier<Map<String, Impact.Report>> reports;
-  private volatile Optional<Collected> collected = Optional.empty();
+  private final Absences absences;
+  private final Supplier<List<Work>> workSource;
+  private final Supplier<Map<String, Impact.Report>> reportSource;
+  private @Nullable List<Work> work;
+  private @Nullable Map<String, Impact.Report> reports;
 
   Outlook(
-      World world,
       Map<String, RingRuntime> rings,
-      List<Feature> features,
-      Supplier<Absences> absences,
+      Absences absences,
+      Supplier<List<Work>> work,
       Supplier<Map<String, Impact.Report>> reports) {
-    this.world = world;
     this.rings = rings;
-    this.features = features;
     this.absences = absences;
-    this.reports = reports;
+    this.workSource = work;
+    this.reportSource = reports;
   }
 
-  private List<Work> collectWork() {
-    List<Work> work = features.stream().flatMap(it -> it.placedWork().stream()).toList();
-    collected = Optional.of(new Collected(world.nanoTime(), work));
+  private synchronized List<Work> work() {
+    if (work == null) {
+      work = workSource.get().stream().filter(Work::needsPlace).toList();
+    }
     return work;
   }
 
-  private List<Work> recentWork() {
-    return collected
-        .filter(it -> world.nanoTime() - it.at < CACHE_NANOS)
-        .map(Collected::work)
-        .orElseGet(this::collectWork);
+  private synchronized Map<String, Impact.Report> reports() {
+    if (reports == null) {
+      reports = reportSource.get();
+    }
+    return reports;
   }
 
-  /** What would stop without this host. */
+  /** What would stop without this host, apart from its stores. */
   Impact ofSelf(Snapshot now) {
-    return Impact.of(cluster(now, collectWork()), Set.of(now.node().name()));
+    return Impact.of(cluster(now), Set.of(now.node().name()));
   }
 
-  private Impact.Cluster cluster(Snapshot now, List<Work> placed) {
-    List<Work> work = new ArrayList<>(placed);
+  /** The partitions of this drained host that no other host reads, one sentence each. */
+  static List<String> unownedPartitions(Snapshot now) {
+    List<Work> partitions = partitions(now);
+    Set<String> owners = new HashSet<>();
+    partitions.forEach(it -> owners.addAll(it.places().room().keySet()));
+    var cluster = new Impact.Cluster(partitions, List.of(), owners, Map.of());
+    return Impact.of(cluster, Set.of(now.node().name())).stops();
+  }
+
+  /** Only active partitions, because nothing is written to the others. */
+  private static List<Work> partitions(Snapshot now) {
+    List<Work> found = new ArrayList<>();
+    for (PartitionRingStatus status : now.partitionRings()) {
+      for (PartitionDesc partition : status.ring().partitions()) {
+        if (partition.state() == PartitionState.ACTIVE) {
+          found.add(
+              Work.of(
+                  Work.Kind.PARTITION,
+                  "%d of %s".formatted(partition.number(), status.name()),
+                  status.owners(partition.number()).stream()
+                      .filter(it -> it.health().healthy() || it.health().drained())
+                      .map(Outlook::hostOf),
+                  status.healthyOwners(partition.number()).stream().map(Outlook::hostOf)));
+        }
+      }
+    }
+    return found;
+  }
+
+  private Impact.Cluster cluster(Snapshot now) {
+    List<Work> all = new ArrayList<>(work());
     List<Impact.Lead> leads = new ArrayList<>();
     for (RingStatus ring : now.rings()) {
       Predicate<Instance> serves = it -> it.serves(Operation.LIVE);
       if (!ring.onlyElects()) {
-        work.add(
+        all.add(
             Work.of(
                 Work.Kind.RING,
                 ring.name(),
@@ -101,7 +128,8 @@ final class Outlook implements HostPlans {
         leads.add(lead(ring));
       }
     }
-    return new Impact.Cluster(work, leads, available(now), reports.get());
+    all.addAll(partitions(now));
+    return new Impact.Cluster(all, leads, available(now), reports());
   }
 
   private static Stream<String> hosts(RingStatus ring, Predicate<Instance> which) {
@@ -144,19 +172,19 @@ final class Outlook implements HostPlans {
 
   @Override
   public Map<String, Instant> maintenance() {
-    return absences.get().in(Absences.State.GRANTED);
+    return absences.in(Absences.State.GRANTED);
   }
 
   @Override
   public boolean isLastHost() {
-    return !absences.get().in(Absences.State.LEFT_ONE).isEmpty();
+    return !absences.in(Absences.State.LEFT_ONE).isEmpty();
   }
 
   /** Rings, leaders and locks have problems of their own, or need no host. */
   @Override
   public List<String> fateOfWork(Snapshot now, Set<String> down) {
-    List<Work> work = recentWork().stream().filter(it -> it.kind() != Work.Kind.LOCK).toList();
-    if (work.isEmpty()) {
+    List<Work> placed = work().stream().filter(it -> it.kind() != Work.Kind.LOCK).toList();
+    if (placed.isEmpty()) {
       return List.of();
     }
     if (now.rings().stream().anyMatch(it -> it.needsLeader() && it.leader().isEmpty())) {
@@ -166,7 +194,7 @@ final class Outlook implements HostPlans {
         now.members().size() <= MAX_HOSTS || now.rings().stream().anyMatch(RingStatus::selfLeads);
     Impact impact =
         Impact.of(
-            new Impact.Cluster(work, List.of(), available(now), asks ? reports.get() : Map.of()),
+            new Impact.Cluster(placed, List.of(), available(now), asks ? reports() : Map.of()),
             down);
     List<String> fate =
         Impact.shortened(
@@ -176,26 +204,29 @@ final class Outlook implements HostPlans {
   }
 
   @Override
-  public Map<String, List<String>> wouldStop(Snapshot now) {
+  public Map<String, Loss> wouldStop(Snapshot now) {
     if (now.members().size() > MAX_HOSTS) {
       return Map.of();
     }
-    Impact.Cluster cluster = cluster(now, recentWork());
-    Map<String, List<String>> answers = new HashMap<>();
-    now.members().stream()
-        .filter(it -> it.up() && cluster.reports().containsKey(it.name()))
-        .forEach(it -> answers.put(it.name(), Impact.of(cluster, Set.of(it.name())).stops()));
+    Impact.Cluster cluster = cluster(now);
+    Map<String, Loss> answers = new HashMap<>();
+    for (MemberStatus host : now.members()) {
+      Impact.Report report = reports().get(host.name());
+      if (host.up() && report != null) {
+        Impact impact = Impact.of(cluster, Set.of(host.name())).and(report.ofStores());
+        answers.put(host.name(), new Loss(impact.stopsAndLocks(), impact.unknown()));
+      }
+    }
     return answers;
   }
 
   @Override
   public boolean hasWork(String name) {
-    return recentWork().stream().anyMatch(it -> it.name().equals(name));
+    return work().stream().anyMatch(it -> it.name().equals(name));
   }
 
   /** A notice for each host in maintenance, or a warning once its time is over. */
-  List<Finding> findings() {
-    Instant now = world.now();
+  List<Finding> findings(Instant now) {
     List<Finding> found = new ArrayList<>();
     maintenance()
         .forEach(

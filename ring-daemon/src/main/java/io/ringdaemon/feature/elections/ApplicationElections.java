@@ -8,6 +8,7 @@ import io.ringdaemon.daemon.runtime.SnapshotSource;
 import io.ringdaemon.feature.workers.EventsJson;
 import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
+import io.ringdaemon.feature.workers.PoolWork;
 import io.ringdaemon.feature.workers.WorkerApi;
 import io.ringdaemon.pool.Holder;
 import io.ringdaemon.pool.Pool;
@@ -239,32 +240,15 @@ public final class ApplicationElections implements Feature, SnapshotSource {
   }
 
   @Override
-  public List<Work> placedWork() {
-    return elections().stream().map(it -> it.view().asWork(Work.Kind.ELECTION)).toList();
-  }
-
-  @Override
-  public List<String> work() {
-    List<String> work = new ArrayList<>();
-    for (ApplicationElection election : elections()) {
-      PoolView view = election.view();
-      if (view.workersOn(self).anyMatch(worker -> view.count(worker) > 0)) {
-        work.add("A process of this host still leads the election %s.".formatted(election.name()));
-      } else if (view.isHandedOverBy(self) && view.hasRoom()) {
-        work.add("The election %s has no other leader yet.".formatted(election.name()));
-      }
-    }
-    return work;
-  }
-
-  @Override
-  public List<String> strandedWork() {
+  public List<Work> work() {
     return elections().stream()
-        .filter(it -> it.view().isHandedOverBy(self) && !it.view().hasRoom())
         .map(
             it ->
-                "The election %s has no other candidate. Start one on another host."
-                    .formatted(it.name()))
+                new PoolWork(it.view(), Work.Kind.ELECTION, self)
+                    .asWork(
+                        any ->
+                            "A process of this host still leads the election %s."
+                                .formatted(it.name())))
         .toList();
   }
 

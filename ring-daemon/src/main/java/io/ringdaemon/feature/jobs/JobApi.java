@@ -214,7 +214,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, Supplier<Stri
     }
     JobRequest.Builder begin =
         of(request, Verb.BEGIN)
-            .setEvery(millis(query, "every", "1s", YEAR))
+            .setEvery(period(query))
             .setOverdue(millis(query, "overdue", "1s", YEAR))
             .setWaited(millis(query, "waited", "0s", YEAR))
             .setRetry(flag(query, "retry"))
@@ -342,7 +342,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, Supplier<Stri
   CompletionStage<Response> fail(Request request) {
     return submit(
         withResult(request, Verb.FAIL)
-            .setEvery(millis(request.query(), "every", "1s", YEAR))
+            .setEvery(period(request.query()))
             .setOverdue(millis(request.query(), "overdue", "1s", YEAR)),
         CHANGE_WAIT);
   }
@@ -427,7 +427,12 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, Supplier<Stri
     return query.text(name);
   }
 
-  private static boolean flag(Params query, String name) {
+  /** In milliseconds; 0 for a service. */
+  static long period(Params query) {
+    return millis(query, "every", "1s", YEAR);
+  }
+
+  static boolean flag(Params query, String name) {
     return query.first(name).filter(value -> !value.matches("(?i)false|no|0")).isPresent();
   }
 

@@ -12,6 +12,7 @@ import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Asks the daemon of this host about one run of a job. Requests fail with a temporary {@link
@@ -52,15 +53,33 @@ final class JobClient {
   /**
    * The lease counts from before the request, because the answer may have been delayed. If the
    * leader doesn't know the job, the command must stop too: another host may begin it at once.
+   *
+   * @param isStarting whether a service still has to pass its first check
    */
-  Renewal renew() {
+  Renewal renew(boolean isStarting) {
     Moment asked = now();
-    Answer answer = send("renew", terms + guard.parameters(), LeaseTimes.REQUEST_TIMEOUT);
+    String query = terms + guard.parameters() + (isStarting ? "&starting=true" : "");
+    Answer answer = send("renew", query, LeaseTimes.REQUEST_TIMEOUT);
     if (answer.status() == 404 || answer.status() == 409) {
       return new Renewal.Refused(answer.problem());
     }
     long left = answer.orFail().body().path("leaseMillis").asLong(0);
     return new Renewal.Granted(asked, Duration.ofMillis(left), Table.field(answer.body(), "stop"));
+  }
+
+  /** The epoch of the job's run on any host; 0 if there is none, or if the daemon doesn't say. */
+  long runningEpoch() {
+    try {
+      JsonNode last =
+          daemon
+              .get("/api/v1/jobs/" + PercentEncoding.encode(name), Duration.ZERO)
+              .body()
+              .path("runs")
+              .path(0);
+      return last.path("state").asString("").equals("running") ? last.path("epoch").asLong(0) : 0;
+    } catch (CommandFailure unheard) {
+      return 0;
+    }
   }
 
   /** How a run has ended, as the parameters of the request say it. */

@@ -7,7 +7,6 @@ import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobSkip;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
-import io.ringdaemon.web.Work;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /**
  * A job as this node sees it at one moment, for the page, the API and hooks.
@@ -125,19 +123,5 @@ record JobView(Job job, JobRing ring, long now, boolean unconfirmed) {
   /** A state or the cause of a skip, as in the API. */
   static String word(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  /** A service needs its last host, unless it has ended there. A cron job needs those that ask. */
-  Work asWork() {
-    if (isService()) {
-      boolean isHeld = running() || last().getState() == JobRun.State.LOST;
-      return Work.of(
-          Work.Kind.SERVICE,
-          name(),
-          Stream.of(last().getNode()).filter(any -> isHeld),
-          Stream.empty());
-    }
-    List<String> hosts = job.getRunsList().stream().map(JobRun::getNode).toList();
-    return Work.of(Work.Kind.CRON_JOB, name(), Stream.of(last().getNode()), hosts.stream());
   }
 }

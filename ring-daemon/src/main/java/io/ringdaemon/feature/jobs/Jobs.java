@@ -28,11 +28,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Jobs that run on one host (docs/jobs.md). */
 public final class Jobs implements Feature, SnapshotSource {
@@ -156,9 +156,17 @@ public final class Jobs implements Feature, SnapshotSource {
             job + "/begin",
             Access.WORK,
             request -> offers.onBegin(request, api.begin(request)))
-        .on("POST", job + "/renew", Access.WORK, api::renew)
+        .on(
+            "POST",
+            job + "/renew",
+            Access.WORK,
+            request -> offers.onRenewal(request, api.renew(request)))
         .on("POST", job + "/end", Access.WORK, api::end)
-        .on("POST", job + "/fail", Access.WORK, api::fail);
+        .on(
+            "POST",
+            job + "/fail",
+            Access.WORK,
+            request -> offers.onFailedStart(request, api.fail(request)));
   }
 
   /** A job that was only ever refused is in no table. */
@@ -248,44 +256,29 @@ public final class Jobs implements Feature, SnapshotSource {
   }
 
   @Override
-  public Set<Long> offers() {
-    return offers.ids();
+  public List<Work> work() {
+    Set<String> running = new TreeSet<>();
+    rings.members().forEach(it -> running.addAll(it.running()));
+    List<Work> work = new ArrayList<>();
+    for (JobView job : rings.jobs()) {
+      boolean runsHere = running.remove(job.name());
+      Work.Offer offer = offers.of(job, runsHere);
+      work.add(
+          new JobWork(job, self)
+              .asWork(
+                  runsHere ? activity(job.name()) : "",
+                  refused.has(job.name()) && !runsHere ? Work.Offer.REFUSED : offer));
+    }
+    // A job's first run can begin before this daemon's copy of the table has the job.
+    for (String name : running) {
+      var share = new Work.Share(activity(name), Work.Offer.NONE, Work.Parts.NONE);
+      work.add(new Work(Work.Kind.CRON_JOB, name, Work.Places.NONE, share));
+    }
+    return work;
   }
 
-  @Override
-  public List<Work> placedWork() {
-    return rings.jobs().stream()
-        .filter(job -> !job.job().getPaused())
-        .map(JobView::asWork)
-        .toList();
-  }
-
-  @Override
-  public List<String> work() {
-    Stream<String> running =
-        rings
-            .members()
-            .flatMap(it -> it.running().stream())
-            .map(name -> "The job " + name + " still runs here.");
-    Stream<String> moving =
-        services(HandOver.WAITING).map(name -> "No other host runs the service " + name + " yet.");
-    return Stream.concat(running, moving).toList();
-  }
-
-  @Override
-  public List<String> strandedWork() {
-    return services(HandOver.STRANDED)
-        .map(
-            name ->
-                "No other host has taken over the service %s. Start its \"ring-daemon job\" on another host, or pause it."
-                    .formatted(name))
-        .toList();
-  }
-
-  private Stream<String> services(HandOver state) {
-    return rings.jobs().stream()
-        .filter(job -> job.ring().ring().drained() && HandOver.of(job, self) == state)
-        .map(JobView::name);
+  private static String activity(String job) {
+    return "The job " + job + " still runs here.";
   }
 
   @Override

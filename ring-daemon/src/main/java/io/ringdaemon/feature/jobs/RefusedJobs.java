@@ -136,6 +136,10 @@ public final class RefusedJobs {
     }
   }
 
+  synchronized boolean has(String job) {
+    return refusals.containsKey(job);
+  }
+
   /** Ends the warning of a job. Returns whether there was one. */
   synchronized boolean remove(String job) {
     return refusals.remove(job) != null;

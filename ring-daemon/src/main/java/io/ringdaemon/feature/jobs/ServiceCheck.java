@@ -69,6 +69,11 @@ final class ServiceCheck {
     return failure();
   }
 
+  /** Whether the check hasn't passed yet in this run. */
+  boolean isStarting() {
+    return !passedOnce;
+  }
+
   /** Why the service must stop; empty if it needn't. */
   Optional<String> failure() {
     return failures < MAX_FAILURES

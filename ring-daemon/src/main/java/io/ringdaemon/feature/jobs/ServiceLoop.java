@@ -19,7 +19,6 @@ import java.util.function.Supplier;
  */
 record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCheck> check) {
   private static final long FIRST_PAUSE = 10;
-  private static final long MAX_PAUSE = 300;
 
   int run() {
     long pause = 0; // seconds
@@ -37,7 +36,7 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
                           .filter(it -> !work.stopping())
                           .flatMap(ServiceCheck::poll)
                           .<Renewal>map(Renewal.Refused::new)
-                          .orElseGet(job::renew))
+                          .orElseGet(() -> job.renew(isStarting())))
               .orElse(
                   new LeasedWork.Ended(
                       ExitCode.NO, "The host was too busy to start it.", "", "", true));
@@ -59,11 +58,22 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
         work.say(
             "The command ended with exit code %d. Asking again in %d s."
                 .formatted(ended.exitCode(), pause));
-        for (Moment began = job.now(); began.age().toSeconds() < pause; ) {
-          job.pause();
-        }
+        pause(job, Duration.ofSeconds(pause), run.granted.asked().age());
       }
     }
+  }
+
+  private void pause(JobClient job, Duration length, Duration ran) {
+    Moment began = job.now();
+    FailurePause pause = new FailurePause(length, ran, 0);
+    while (!pause.isOver(isStarting() ? job.runningEpoch() : 0, began.age().toNanos())) {
+      job.pause();
+    }
+  }
+
+  /** Whether the latest run has a check that it hasn't passed. */
+  private boolean isStarting() {
+    return check.filter(ServiceCheck::isStarting).isPresent();
   }
 
   private static String reason(String why, LeasedWork.Ended ended) {
@@ -76,7 +86,7 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
   static long nextPause(long last, Duration ran) {
     return last == 0 || ran.compareTo(JobRules.RECOVERED) >= 0
         ? FIRST_PAUSE
-        : Math.min(2 * last, MAX_PAUSE);
+        : Math.min(2 * last, FailurePause.MAX.toSeconds());
   }
 
   private record Run(JobClient job, Map<String, String> environment, Renewal.Granted granted) {}
@@ -87,7 +97,8 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
     while (true) {
       try {
         Answer answer = job.begin(Duration.ZERO);
-        Renewal first = answer.ok() ? job.renew() : new Renewal.Refused(answer.problem());
+        Renewal first =
+            answer.ok() ? job.renew(check.isPresent()) : new Renewal.Refused(answer.problem());
         if (first instanceof Renewal.Granted granted && !granted.overdue()) {
           return new Run(job, job.environment(answer), granted);
         }

@@ -13,6 +13,7 @@ import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.Work;
 import io.ringdaemon.web.api.Gauges;
 import io.ringdaemon.web.health.Status;
 import io.ringdaemon.web.health.Wording;
@@ -295,11 +296,14 @@ public final class Targets implements Feature {
   }
 
   @Override
-  public List<String> work() {
-    return lists.stream()
-        .filter(TargetList::isScrapedHere)
-        .map(list -> "The server on this host still scrapes targets of the list " + list.name + ".")
-        .toList();
+  public List<Work> work() {
+    return lists.stream().filter(TargetList::isScrapedHere).map(list -> asWork(list.name)).toList();
+  }
+
+  private static Work asWork(String list) {
+    String activity = "The server on this host still scrapes targets of the list " + list + ".";
+    var share = new Work.Share(activity, Work.Offer.NONE, Work.Parts.NONE);
+    return new Work(Work.Kind.TARGETS, list, Work.Places.NONE, share);
   }
 
   @Override

@@ -12,7 +12,6 @@ import io.ringdaemon.proto.PoolFailure;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.web.Finding;
-import io.ringdaemon.web.Work;
 import io.ringdaemon.web.health.SharedNames;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -250,38 +249,9 @@ public final class PoolView {
     return pool.workers().stream().filter(worker -> worker.getNode().equals(node));
   }
 
-  /**
-   * Whether {@code node} is drained and has a worker, and some items have none although they aren't
-   * failing.
-   */
-  public boolean isHandedOverBy(String node) {
-    return !isPaused()
-        && workersOn(node).anyMatch(PoolWorker::getDrained)
-        && pool.items().stream()
-            .anyMatch(item -> !pool.grants().containsKey(item) && !pool.failing().contains(item));
-  }
-
   /** Whether the responsive workers have room for all items. */
   public boolean hasRoom() {
     return pool.workers().stream().filter(Pool::isResponsive).mapToLong(Pool::capacity).sum()
         >= pool.items().size();
-  }
-
-  /** An item without a worker counts for the host that has lost it. */
-  public Work asWork(Work.Kind kind) {
-    Map<String, Long> held = new HashMap<>();
-    Map<String, Long> room = new HashMap<>();
-    for (PoolWorker worker : pool.workers()) {
-      held.merge(worker.getNode(), (long) count(worker), Long::sum);
-      room.merge(
-          worker.getNode(), Pool.canTakeItems(worker) ? Pool.capacity(worker) : 0L, Long::sum);
-    }
-    with(Status.UNASSIGNED).stream()
-        .filter(item -> !pool.grants().containsKey(item))
-        .flatMap(item -> formerTerms(item).stream().limit(1))
-        .filter(term -> Terms.isLoss(term.cause()))
-        .forEach(term -> held.merge(term.host(), 1L, Long::sum));
-    held.values().removeIf(count -> count == 0);
-    return new Work(kind, name(), pool.items().size(), held, room);
   }
 }

@@ -3,6 +3,7 @@ package io.ringdaemon.store.etcd;
 import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.StoreLock;
 import io.ringdaemon.time.World;
+import java.util.concurrent.CompletionStage;
 
 /** What the daemon sees of the client for etcd, which {@link EtcdLoader} loads. */
 public interface EtcdStore extends Backend {
@@ -15,6 +16,9 @@ public interface EtcdStore extends Backend {
 
   /** Starts to check how full etcd is. The caller stops it. */
   SpaceWatch watchSpace();
+
+  /** Asks etcd for its members. Fails if it doesn't say which of them run. */
+  CompletionStage<EtcdMajority> majority();
 
   /**
    * The lock of a ring's leader.

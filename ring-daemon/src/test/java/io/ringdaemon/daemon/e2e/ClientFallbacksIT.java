@@ -96,7 +96,7 @@ class ClientFallbacksIT {
       List<Process> next = start(programs, leader);
 
       own.signal("STOP");
-      assertThat(Commands.run(standIn, "drain")).contains("is drained");
+      assertThat(Commands.run(standIn, "drain --force")).contains("is drained");
       cluster.always(BEYOND_THE_LEASE, "no task stops", () -> all(programs, first, works));
       assertThat(all(programs, first, log -> fallbacksInUse(log) == 2)).as(cluster.logs()).isTrue();
 

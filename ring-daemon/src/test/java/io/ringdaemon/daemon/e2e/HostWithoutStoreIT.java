@@ -116,7 +116,7 @@ class HostWithoutStoreIT {
       }
       assertThat(List.of(cut.page("/jobs"), cut.page("/pools/cameras")))
           .allMatch(it -> it.contains("may be out of date"));
-      assertThat(Commands.run(cut, "drain"))
+      assertThat(Commands.run(cut, "drain --force"))
           .startsWith("1 ")
           .contains("until it can use the store");
 

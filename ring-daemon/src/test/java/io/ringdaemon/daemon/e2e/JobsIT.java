@@ -3,12 +3,14 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.daemon.console.FakeDaemon;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,12 +56,21 @@ class JobsIT {
           .containsExactlyInAnyOrder("0 ", "7 nightly\n");
       assertThat(programs.run(witness, CRON)).startsWith("1 ").contains("runs no jobs");
 
-      String service = "exec ring-daemon job web -- sh -c 'touch %s; exec sleep 600'";
-      programs.start(one, service.formatted("one"));
+      String service = "exec ring-daemon job web %s -- sh -c 'touch %s; exec sleep 600'";
+      programs.start(one, service.formatted("", "one"));
       cluster.until(SOON, "the service runs", () -> Files.exists(folder.resolve("one")));
-      programs.start(two, service.formatted("two"));
-      assertThat(Commands.run(one, "drain")).contains("may be turned off");
-      assertThat(Commands.run(witness, "drain")).startsWith("1 ").contains("Leave it on");
+      try (FakeDaemon web = new FakeDaemon()) {
+        IntStream.range(0, 7).forEach(any -> web.answer("GET /ready", 503, ""));
+        web.answer("GET /ready", 200, "");
+        programs.start(two, service.formatted("--check=" + web.url() + "/ready", "two"));
+        cluster.until(
+            SOON,
+            "a standby",
+            () -> Commands.run(one, "drain --check").matches("(?s)0 .*move: The service web.*"));
+        assertThat(Commands.run(one, "drain")).contains("may be turned off");
+        assertThat(web.requests()).as("checks until the drain's end").hasSizeGreaterThan(7);
+      }
+      assertThat(Commands.run(witness, "drain --force")).startsWith("1 ").contains("Leave it on");
       assertThat(Commands.run(witness, "drain --undo")).startsWith("0 ");
       cluster.until(SOON, "the service has moved", () -> Files.exists(folder.resolve("two")));
       cluster.until(

@@ -9,6 +9,8 @@ final class WholeMutations {
   private static final String WEB = "ring-web/src/main/java/io/ringdaemon/web/";
   private static final String ELECTION = "ring-core/src/main/java/io/ringdaemon/election/";
   private static final String STORIES = "whole.StoriesTest#";
+  private static final String PROVEN = "whole.ProvenDrainTest#";
+  private static final String MAINTENANCE = "whole.MaintenanceTest#";
   private static final String BLACKOUTS = "whole.SimRefereeTest#whatWasConfirmedSurvivesBlackouts";
   private static final String FAULTS = "whole.SimRefereeTest#eachOfTheseFaultsIsSurvivedFiveTimes";
 
@@ -88,10 +90,70 @@ final class WholeMutations {
               FAULTS),
           new Mutation(
               "drain: a reboot undoes it",
-              DAEMON + "feature/drain/Drain.java",
-              "size > 0",
-              "false",
+              DAEMON + "feature/drain/DrainState.java",
+              "return text.isEmpty() ?",
+              "return true ?",
               FAULTS),
+          new Mutation(
+              "drain: a drained host can take work",
+              DAEMON + "feature/drain/Outlook.java",
+              ".forEach(hosts::remove));",
+              ".forEach(any -> {}));",
+              PROVEN + "aDrainedHostIsNoPlace"),
+          new Mutation(
+              "drain: failing workers count as room",
+              DAEMON + "feature/workers/PoolWork.java",
+              "if (keepsFailing(worker, outdone)) {",
+              "if (false) {",
+              PROVEN + "workersThatFailEndTheDrainAndThenCountAsNoRoom"),
+          new Mutation(
+              "drain: an item is proven before its worker has given up",
+              DAEMON + "feature/drain/MovedWork.java",
+              "? ITEM_STARTED : STARTED",
+              "? STARTED : STARTED",
+              PROVEN + "workersThatFailEndTheDrainAndThenCountAsNoRoom"),
+          new Mutation(
+              "drain: a service needn't pass its check",
+              DAEMON + "feature/drain/MovedWork.java",
+              "serves.test(work, part.run.host())",
+              "true",
+              PROVEN + "aDrainWaitsForTheFirstCheckOfASlowService"),
+          new Mutation(
+              "drain: a doomed one waits for a cron job",
+              DAEMON + "feature/drain/DrainWatch.java",
+              "hasLasted || !moved.stranded().isEmpty() ?",
+              "false ?",
+              PROVEN + "aDrainThatWaitsForACronJobEndsWhenItsWorkHasLostItsPlace"),
+          new Mutation(
+              "drain: a page tests the disks",
+              DAEMON + "feature/drain/HostReports.java",
+              "askAll(Depth.PAGE)",
+              "askAll(Depth.CHECK)",
+              PROVEN + "thePageSaysWhatIsUnknownAndWritesToNoDisk"),
+          new Mutation(
+              "drain: partitions don't count",
+              DAEMON + "feature/drain/Outlook.java",
+              "all.addAll(partitions(now));",
+              "",
+              MAINTENANCE + "theOnlyOwnerOfAPartitionIsNeeded"),
+          new Mutation(
+              "drain: one witness is enough",
+              DAEMON + "feature/drain/Maintenance.java",
+              ".count() >= needed",
+              ".count() >= 1",
+              MAINTENANCE + "itIsNotGrantedUntilAllWitnessesHaveSavedIt"),
+          new Mutation(
+              "drain: a failing check doesn't delay the next host",
+              DAEMON + "feature/drain/HostReturn.java",
+              "it.health().healthy() || it.health().down()",
+              "true",
+              MAINTENANCE + "theNextHostWaitsUntilTheLastHasBeenHealthyForAMinute"),
+          new Mutation(
+              "drain: a repeat undoes the first",
+              DAEMON + "feature/drain/DrainCommand.java",
+              "if (isRepeat) { return; }",
+              "",
+              "feature.drain.DrainCommandTest#aRepeatThatFailsLeavesTheFirstDrainAsItWas"),
           new Mutation(
               "problems: no hook is called",
               DAEMON + "daemon/hooks/ProblemHooks.java",

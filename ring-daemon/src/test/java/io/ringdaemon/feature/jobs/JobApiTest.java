@@ -19,6 +19,7 @@ import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
+import io.ringdaemon.web.Work;
 import io.ringdaemon.web.http.Response;
 import java.time.Duration;
 import java.time.Instant;
@@ -180,20 +181,37 @@ class JobApiTest {
   }
 
   @Test
-  void aDrainedHostWaitsForAnotherToRunItsServiceAndThenNamesIt() {
+  void aServiceIsServedOnceARenewalSaysThatItHasPassedItsCheck() {
     node.enter(this::start);
     time.runFor(Duration.ofSeconds(30));
-    post("begin?holder=h&lease=15s").join();
-    post("end?holder=h&stopped").join();
-    assertThat(jobs.work()).isEmpty();
+    for (String holder : List.of("first", "second")) {
+      post("begin?lease=15s&holder=" + holder).join();
+      assertThat(offer()).isNotEqualTo(Work.Offer.SERVES);
+      post("renew?starting=true&holder=" + holder).join();
+      assertThat(offer()).isNotEqualTo(Work.Offer.SERVES);
+      post("renew?holder=" + holder).join();
+      assertThat(offer()).isEqualTo(Work.Offer.SERVES);
+      post("end?stopped&holder=" + holder).join();
+      assertThat(offer()).isNotEqualTo(Work.Offer.SERVES);
+    }
+  }
 
-    node.enter(() -> ring.drain(true));
-    assertThat(jobs.work()).containsExactly("No other host runs the service report yet.");
-    assertThat(jobs.strandedWork()).isEmpty();
-
+  @Test
+  void aRequestForAnotherPeriodOrWithoutACommandIsNoOffer() {
+    node.enter(this::start);
     time.runFor(Duration.ofSeconds(30));
-    assertThat(jobs.work()).isEmpty();
-    assertThat(jobs.strandedWork()).singleElement().asString().contains("the service report");
+    post("begin?every=1h").join();
+    assertThat(offer()).isEqualTo(Work.Offer.ASKS);
+    assertThat(post("begin?every=24h").join().status()).isEqualTo(409);
+    assertThat(offer()).isEqualTo(Work.Offer.REFUSED);
+    assertThat(post("begin?every=1h").join().status()).as("it has had its turn").isEqualTo(409);
+    assertThat(offer()).isEqualTo(Work.Offer.ASKS);
+    post("fail?every=1h&holder=h&exit_code=127").join();
+    assertThat(offer()).isEqualTo(Work.Offer.REFUSED);
+  }
+
+  private Work.Offer offer() {
+    return jobs.work().get(0).share().offer();
   }
 
   @Test

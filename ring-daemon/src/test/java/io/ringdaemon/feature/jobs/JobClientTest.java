@@ -38,7 +38,7 @@ class JobClientTest {
   /** Empty if the request has timed out, which it does after 0.6 s of real time. */
   private static Optional<Renewal> renew(JobClient job) {
     try {
-      return Optional.of(job.renew());
+      return Optional.of(job.renew(false));
     } catch (CommandFailure failure) {
       assertThat(failure.exitCode()).as("%s", failure).isEqualTo(ExitCode.UNREACHABLE);
       return Optional.empty();

@@ -2,6 +2,7 @@ package io.ringdaemon.web.page;
 
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.GossipStatus;
+import io.ringdaemon.web.HostPlans;
 import io.ringdaemon.web.KeyStatus;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.MemberFindings;
@@ -80,7 +81,7 @@ public record MembersPage(
     return rows(data, Map.of());
   }
 
-  private static List<MemberRow> rows(PageData data, Map<String, List<String>> wouldStop) {
+  private static List<MemberRow> rows(PageData data, Map<String, HostPlans.Loss> wouldStop) {
     Map<String, Instant> maintenance = data.snapshot().plans().maintenance();
     return data.members().stream()
         .map(
@@ -95,15 +96,19 @@ public record MembersPage(
                                 .map(it -> "In maintenance until " + When.at(it, data.now()) + "."),
                             Stream.ofNullable(wouldStop.get(member.name()))
                                 .filter(any -> member.up())
-                                .map(MembersPage::answer))
+                                .flatMap(MembersPage::answer))
                         .toList()))
         .toList();
   }
 
-  private static String answer(List<String> stops) {
-    return stops.isEmpty()
-        ? "Nothing would stop without it."
-        : "Without it: " + String.join(" ", stops);
+  private static Stream<String> answer(HostPlans.Loss loss) {
+    String known =
+        loss.stops().isEmpty()
+            ? "Nothing would stop without it."
+            : "Without it: " + String.join(" ", loss.stops());
+    return loss.unknown().isEmpty()
+        ? Stream.of(known)
+        : Stream.of(known, "Unknown: " + String.join(" ", loss.unknown()));
   }
 
   /** {@code harm}: the level at which the list of problems has members that don't answer. */

@@ -22,6 +22,7 @@ import io.ringdaemon.store.StoreLock;
 import io.ringdaemon.store.Stored;
 import io.ringdaemon.store.etcd.ClusterTrust;
 import io.ringdaemon.store.etcd.EtcdConfig;
+import io.ringdaemon.store.etcd.EtcdMajority;
 import io.ringdaemon.store.etcd.EtcdStore;
 import io.ringdaemon.store.etcd.SpaceWatch;
 import io.ringdaemon.time.World;
@@ -83,6 +84,16 @@ public final class EtcdBackend implements EtcdStore {
   @Override
   public SpaceWatch watchSpace() {
     return new EtcdMetrics(config, this::address);
+  }
+
+  @Override
+  public CompletionStage<EtcdMajority> majority() {
+    return client
+        .getClusterClient()
+        .listMember()
+        .thenApplyAsync(
+            answer -> EtcdCensus.of(answer.getMembers(), config, address()),
+            blocking -> EtcdClient.threads("etcd-census").newThread(blocking).start());
   }
 
   /** Of the member in use. */

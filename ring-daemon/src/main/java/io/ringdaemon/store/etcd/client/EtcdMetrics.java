@@ -88,8 +88,14 @@ final class EtcdMetrics implements SpaceWatch {
     dueAt = soon ? began : began + INTERVAL.toNanos();
   }
 
-  /** Blocks. With HTTP/1.0 the answer has no chunks, and ends with the connection. */
+  /** Blocks. */
   static EtcdSpace read(EtcdConfig config, EtcdAddress member) throws IOException {
+    return EtcdSpace.of(page(config, member).lines())
+        .orElseThrow(() -> new IOException("the answer lacks the size and quota"));
+  }
+
+  /** Blocks. With HTTP/1.0 the answer has no chunks, and ends with the connection. */
+  static String page(EtcdConfig config, EtcdAddress member) throws IOException {
     int timeout = (int) config.dialTimeout().toMillis();
     try (Socket plain = new Socket()) {
       plain.connect(new InetSocketAddress(member.host(), member.port()), timeout);
@@ -98,9 +104,7 @@ final class EtcdMetrics implements SpaceWatch {
           config.tls().isEmpty() ? plain : secured(plain, config.tls().get(), member.name());
       String request = "GET /metrics HTTP/1.0\r\nHost: " + member.endpoint() + "\r\n\r\n";
       socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
-      byte[] answer = socket.getInputStream().readNBytes(MAX_BYTES);
-      return EtcdSpace.of(new String(answer, StandardCharsets.UTF_8).lines())
-          .orElseThrow(() -> new IOException("the answer lacks the size and quota"));
+      return new String(socket.getInputStream().readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
     }
   }
 

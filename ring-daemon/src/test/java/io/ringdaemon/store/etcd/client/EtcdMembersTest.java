@@ -3,11 +3,14 @@ package io.ringdaemon.store.etcd.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.etcd.jetcd.Lease;
+import io.etcd.jetcd.cluster.Member;
 import io.ringdaemon.store.Backend;
+import io.ringdaemon.store.RealClient;
 import io.ringdaemon.store.Stored;
 import io.ringdaemon.store.TcpProxy;
 import io.ringdaemon.store.etcd.ClusterTrust;
 import io.ringdaemon.store.etcd.EtcdConfig;
+import io.ringdaemon.store.etcd.EtcdMajority;
 import io.ringdaemon.store.etcd.EtcdServer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -57,6 +61,43 @@ class EtcdMembersTest {
     used.stopLeading(MEMBERS);
     used.pause();
     return used;
+  }
+
+  /** All members are on loopback, so their peer URLs are changed to tell them apart. */
+  @Test
+  void theCensusFindsTheMembersOnThisHostAndThoseThatAreDown() throws Exception {
+    EtcdServer last = MEMBERS.get(2);
+    last.stopLeading(MEMBERS);
+    var config =
+        new EtcdConfig(List.of(MEMBERS.get(0).endpoint()), LONG, LONG, "", "", Optional.empty());
+    try (EtcdBackend backend = new EtcdBackend(config, new ClusterTrust())) {
+      assertThat(backend.majority())
+          .succeedsWithin(LONG)
+          .isEqualTo(new EtcdMajority(3, List.of("a", "b", "c"), List.of()));
+      List<Member> apart =
+          backend.client().getClusterClient().listMember().join().getMembers().stream()
+              .map(it -> it.getName().equals("a") ? it : elsewhere(it))
+              .toList();
+      Supplier<EtcdMajority> census = () -> EtcdCensus.of(apart, config, backend.address());
+      RealClient.until("all run", () -> census.get().left() == 2);
+      last.pause();
+      try {
+        RealClient.until("one hangs", () -> census.get().down().equals(List.of("c")));
+        assertThat(census.get().left()).isLessThan(census.get().needed());
+      } finally {
+        last.resume();
+      }
+      RealClient.until("it is back", () -> census.get().left() == 2);
+    }
+  }
+
+  private static Member elsewhere(Member member) {
+    return new Member(
+        io.etcd.jetcd.api.Member.newBuilder()
+            .setID(member.getId())
+            .setName(member.getName())
+            .addPeerURLs("http://192.0.2.1:2380")
+            .build());
   }
 
   @Test
