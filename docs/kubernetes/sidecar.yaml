@@ -17,7 +17,9 @@ data:
     rings:
       default:
         instance_port: 8080 # "owners" returns the pod's address with this port
-        checks: [{tcp: "127.0.0.1:8080", interval: 1s}]
+        checks:
+          - {tcp: "127.0.0.1:8080", interval: 1s}
+          - {name: not-stopping, exec: [sh, -c, "test ! -e /tmp/stopping"], interval: 1s, threshold: 1} # see the daemon's preStop
         leader_election: {min_visible: 2} # more than half of the replicas
 ---
 # The name of this service has the addresses of all pods. Pods must find each other before they are ready.
@@ -32,6 +34,17 @@ spec:
   selector: {app.kubernetes.io/name: app}
   ports:
     - {name: gossip, port: 7946}
+---
+# A leader needs two of the three pods.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: app
+  labels: {app.kubernetes.io/name: app}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: app}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -64,22 +77,15 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {app.kubernetes.io/name: app}
-      containers:
-        - name: app
-          image: registry.example/app:1
-          ports:
-            - {name: app, containerPort: 8080}
-          readinessProbe: # stops the update of a broken release: the daemon's /ready ignores its checks
-            tcpSocket: {port: app}
-            periodSeconds: 2
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL]}
-          lifecycle: # serves on while its daemon hands the keys over
-            preStop:
-              exec: {command: [sleep, "5"]}
+      initContainers:
         - name: ring-daemon
           image: registry.example/ring-daemon:0.12.0
+          restartPolicy: Always # a native sidecar: it starts before the application, and stops after it
+          lifecycle: # preStop runs as soon as the pod begins to stop, and fails a check, so that the keys move
+            preStop:
+              exec: {command: [sh, -c, ": >/tmp/stopping"]}
+            postStart: # /tmp outlasts a restart of the container
+              exec: {command: [rm, -f, /tmp/stopping]}
           ports:
             - {name: http, containerPort: 7980}
             - {name: gossip, containerPort: 7946}
@@ -108,6 +114,20 @@ spec:
             - {name: secret, mountPath: /etc/ring-daemon/secret, readOnly: true}
             - {name: data, mountPath: /var/lib/ring-daemon}
             - {name: tmp, mountPath: /tmp}
+      containers:
+        - name: app
+          image: registry.example/app:1
+          ports:
+            - {name: app, containerPort: 8080}
+          readinessProbe: # stops the update of a broken release: the daemon's /ready ignores its checks
+            tcpSocket: {port: app}
+            periodSeconds: 2
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          lifecycle: # serves on while its keys move
+            preStop:
+              exec: {command: [sleep, "5"]}
       volumes:
         - name: config
           configMap: {name: app}
