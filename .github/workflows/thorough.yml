@@ -15,13 +15,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, jdks, stalls, upgrades, seeds, whole, nodes, mesh, networks, size, daemons, referee, weights, two, five, locks, etcd, consul, etcd-tls, etcd-one, pairs, votes, paths, jobs, spring, node, targets, routing, fuzz, interop, clients, packages, java, chart]
+        part: [tests, jdks, stalls, upgrades, seeds, whole, nodes, mesh, networks, size, daemons, referee, weights, two, five, locks, etcd, consul, etcd-tls, etcd-one, pairs, votes, paths, jobs, spring, node, targets, routing, fuzz, interop, clients, packages, java, reboots, chart]
         include:
           - {part: java, packages: systemd}
           - {part: jobs, packages: cron}
           - {part: targets, packages: victoria-metrics}
           - {part: routing, packages: bind9-dnsutils dnsmasq-base unbound}
           - {part: packages, packages: systemd-container dbus cron lintian}
+          - {part: reboots, packages: systemd-container dbus}
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     container:
