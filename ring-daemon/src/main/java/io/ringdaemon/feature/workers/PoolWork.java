@@ -1,6 +1,5 @@
 package io.ringdaemon.feature.workers;
 
-import io.ringdaemon.feature.workers.PoolView.Status;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolWorker;
@@ -43,7 +42,7 @@ public record PoolWork(PoolView view, Work.Kind kind, String self) implements Wo
         room.merge(worker.getNode(), (long) Pool.capacity(worker), Long::sum);
       }
     }
-    view.with(Status.UNASSIGNED).stream()
+    view.with(PoolView.Status.UNASSIGNED).stream()
         .filter(item -> !pool.grants().containsKey(item))
         .flatMap(item -> view.formerTerms(item).stream().limit(1))
         .filter(term -> Terms.isLoss(term.cause()))
@@ -90,7 +89,8 @@ public record PoolWork(PoolView view, Work.Kind kind, String self) implements Wo
     Stream<String> held =
         view.workersOn(self).flatMap(it -> view.pool().grantsOf(it.getId()).keySet().stream());
     boolean isDrained = view.workersOn(self).anyMatch(PoolWorker::getDrained);
-    return Stream.concat(held, view.with(Status.UNASSIGNED).stream().filter(any -> isDrained))
+    return Stream.concat(
+            held, view.with(PoolView.Status.UNASSIGNED).stream().filter(any -> isDrained))
         .filter(item -> !view.pool().history(item).keepsRestarting());
   }
 
