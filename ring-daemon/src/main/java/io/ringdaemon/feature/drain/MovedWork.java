@@ -194,6 +194,9 @@ final class MovedWork {
   }
 
   private static String whyStranded(Work work, Set<String> failedOn) {
+    if (work.kind() != Work.Kind.SERVICE) {
+      failedOn.retainAll(work.places().room().keySet()); // a worker that has left hasn't failed
+    }
     failedOn.addAll(work.places().failing());
     if (!failedOn.isEmpty()) {
       return "The %s %s doesn't work on %s. Repair it there."
