@@ -65,10 +65,9 @@ final class StoreMajorities {
     }
     String down = etcd.down().isEmpty() ? "" : " Down: %s.".formatted(Wording.names(etcd.down()));
     return Impact.ofStop(
-        "etcd needs %d of its %s, and would have %d, because this host runs %s.%s"
+        "etcd needs %s, and would have %d, because this host runs %s.%s"
             .formatted(
-                etcd.needed(),
-                Wording.count(etcd.members(), "member", "members"),
+                Wording.count(etcd.needed(), "member", "members"),
                 etcd.left(),
                 Wording.names(etcd.here()),
                 down));

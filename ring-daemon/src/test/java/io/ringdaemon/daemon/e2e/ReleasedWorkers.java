@@ -211,7 +211,7 @@ final class ReleasedWorkers implements AutoCloseable {
         () ->
             MixedPools.serving(node, "clients").contains("other")
                 && node.json("/api/v1/pools/clients").path("workers").size() > workers.size());
-    String printed = programs.run(node, "ring-daemon drain");
+    String printed = programs.run(node, "ring-daemon drain --force"); // etcd is on this host too
     assertThat(programs.run(node, "ring-daemon drain --undo")).startsWith("0 ");
     assertThat(printed)
         .startsWith("0 ")
