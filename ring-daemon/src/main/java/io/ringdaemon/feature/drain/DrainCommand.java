@@ -140,8 +140,16 @@ public final class DrainCommand extends ClientCommand {
     return impact.path("stops").size() > impact.path("locks").size();
   }
 
+  /** The first request outlasts a restart of the daemon, and the second a stall. */
   private static JsonNode status(DaemonClient daemon) {
-    return daemon.get(PATH).orFail().body();
+    try {
+      return daemon.get(PATH).orFail().body();
+    } catch (CommandFailure failure) {
+      if (!failure.temporary()) {
+        throw failure;
+      }
+      return daemon.get(PATH, ATTEMPT).orFail().body();
+    }
   }
 
   private Optional<Duration> duration(String option, String text) {

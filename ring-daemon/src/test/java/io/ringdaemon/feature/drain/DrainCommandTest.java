@@ -94,6 +94,14 @@ class DrainCommandTest {
   }
 
   @Test
+  void oneFailedLookDoesNotEndASafeDrain() {
+    daemon.answer(CHECK, 200, "{}").answer(PUT, 200, IN_MAINTENANCE);
+    daemon.answer(GET, 200, WORKING).answer(GET, 503, "{}").answer(GET, 200, IN_MAINTENANCE);
+
+    assertThat(drain("--safe").code()).isZero();
+  }
+
+  @Test
   void aRepeatThatFailsLeavesTheFirstDrainAsItWas() {
     daemon.answer(CHECK, 200, "{}").answer(GET, 200, STRANDED);
     assertThat(drain("--safe", "--for=3h").code()).isEqualTo(1);
