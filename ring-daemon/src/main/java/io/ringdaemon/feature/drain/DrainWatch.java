@@ -5,7 +5,7 @@ import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.feature.drain.DrainState.Drained;
-import io.ringdaemon.feature.drain.MovedWork.Patience;
+import io.ringdaemon.feature.drain.MovedWork.MaxRest;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.model.InstanceDesc.Origin;
 import io.ringdaemon.registration.Registrar;
@@ -144,8 +144,8 @@ final class DrainWatch {
     }
     List<Work> all = work.current();
     Progress progress = ofWork(all);
-    Patience patience = isMaintenance ? Patience.OF_SAFE_DRAIN : Patience.OF_PLAIN_DRAIN;
-    MovedWork.Outcome moved = lookAt(drained.moved(), all, patience);
+    MaxRest maxRest = isMaintenance ? MaxRest.OF_SAFE_DRAIN : MaxRest.OF_PLAIN_DRAIN;
+    MovedWork.Outcome moved = lookAt(drained.moved(), all, maxRest);
     progress.remaining.addAll(moved.remaining());
     progress.warnings.addAll(moved.stranded());
     List<String> leaderless = new ArrayList<>();
@@ -159,16 +159,16 @@ final class DrainWatch {
     List<String> unsafe = Stream.concat(progress.warnings.stream(), leaderless.stream()).toList();
     unsafeSince =
         unsafe.isEmpty() ? OptionalLong.empty() : OptionalLong.of(unsafeSince.orElse(now));
-    boolean hasLasted = now - unsafeSince.orElse(now) >= patience.usual().toNanos();
+    boolean hasLasted = now - unsafeSince.orElse(now) >= maxRest.usual().toNanos();
     return hasLasted || !moved.stranded().isEmpty() ? Progress.givenUp(unsafe) : progress;
   }
 
   /** Without gossip nobody can say whether a service has passed its check, so its time counts. */
-  private MovedWork.Outcome lookAt(MovedWork moved, List<Work> all, Patience patience) {
+  private MovedWork.Outcome lookAt(MovedWork moved, List<Work> all, MaxRest maxRest) {
     BiPredicate<Work, String> known =
         reports.isEmpty() ? (service, host) -> true : serves.getNow(NONE_SERVES.join());
     MovedWork.Outcome outcome =
-        moved.update(all, node.self().name(), known, patience, node.world().nanoTime());
+        moved.update(all, node.self().name(), known, maxRest, node.world().nanoTime());
     if (serves.isDone()) {
       reports.ifPresent(it -> serves = it.whoServes(moved.hostsToAsk()).toCompletableFuture());
     }

@@ -50,12 +50,12 @@ final class MovedWork {
    *
    * @param withoutRoom for a pool or election whose other workers can't take all items
    */
-  record Patience(Duration usual, Duration withoutRoom) {
-    static final Patience OF_SAFE_DRAIN =
-        new Patience(Duration.ofSeconds(15), Duration.ofSeconds(15));
+  record MaxRest(Duration usual, Duration withoutRoom) {
+    static final MaxRest OF_SAFE_DRAIN =
+        new MaxRest(Duration.ofSeconds(15), Duration.ofSeconds(15));
 
     /** Enough for an election, and for a host that pauses after its first or second failure. */
-    static final Patience OF_PLAIN_DRAIN = new Patience(Duration.ofSeconds(30), Duration.ZERO);
+    static final MaxRest OF_PLAIN_DRAIN = new MaxRest(Duration.ofSeconds(30), Duration.ZERO);
 
     private Duration of(Work work) {
       long room = work.places().room().values().stream().mapToLong(Long::longValue).sum();
@@ -74,7 +74,7 @@ final class MovedWork {
     private boolean isProven; // that run
     private final Set<String> failedOn = new TreeSet<>(); // since it began to rest
     private long restsSince;
-    private long placedAt; // when it last ran here, or on a host on which it hadn't failed
+    private long placedAt; // when it last was starting on a host on which it hadn't failed
 
     Part(long now) {
       restsSince = now;
@@ -111,7 +111,7 @@ final class MovedWork {
 
   /** {@code serves}: whether a service has passed its check on the host of that name. */
   Outcome update(
-      List<Work> all, String self, BiPredicate<Work, String> serves, Patience patience, long now) {
+      List<Work> all, String self, BiPredicate<Work, String> serves, MaxRest maxRest, long now) {
     follow(all, now);
     Outcome outcome = new Outcome(new ArrayList<>(), new ArrayList<>());
     for (Work work : all) {
@@ -119,7 +119,7 @@ final class MovedWork {
       if (parts == null) {
         continue;
       }
-      Look look = new Look(work, self, serves, patience.of(work), now);
+      Look look = new Look(work, self, serves, maxRest.of(work), now);
       Stage worst = Stage.PROVEN;
       Set<String> failedOn = new TreeSet<>();
       for (Map.Entry<String, Part> part : parts.entrySet()) {
@@ -139,7 +139,7 @@ final class MovedWork {
 
   /** One look at the parts of some work. */
   private record Look(
-      Work work, String self, BiPredicate<Work, String> serves, Duration patience, long now) {
+      Work work, String self, BiPredicate<Work, String> serves, Duration maxRest, long now) {
     Stage at(Part part, Run run) {
       if (run.host().equals(self)) {
         part.restsSince = now;
@@ -164,7 +164,7 @@ final class MovedWork {
         part.placedAt = now;
         return Stage.STARTING;
       }
-      if (now - part.restsSince < patience.toNanos() || now - part.placedAt < TAKEOVER.toNanos()) {
+      if (now - part.restsSince < maxRest.toNanos() || now - part.placedAt < TAKEOVER.toNanos()) {
         return runs ? Stage.STARTING : Stage.WAITING;
       }
       if (!part.isProven && !part.run.equals(Run.NOWHERE)) {

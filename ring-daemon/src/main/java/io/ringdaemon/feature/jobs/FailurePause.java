@@ -6,8 +6,8 @@ import java.time.Duration;
  * The pause of a host on which a service has failed, in which other hosts get the service first.
  *
  * <p>A service that has never passed its check may fail just as slowly on the next host. The pause
- * then begins anew for as long as another host's run is as young. Otherwise two broken hosts would
- * pass the service back and forth, and a good one might not get it.
+ * then begins anew until another host's run has lasted longer than the failed one. Otherwise two
+ * broken hosts would pass the service back and forth, and a good one might not get it.
  *
  * <p>Pure: elapsed nanoseconds are passed in.
  */

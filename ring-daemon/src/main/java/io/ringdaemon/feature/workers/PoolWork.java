@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** A pool or an election as the {@link Work} that a drain of the host {@code self} looks at. */
 public record PoolWork(PoolView view, Work.Kind kind, String self) implements Work.Parts {
-  /** {@code activity} words the number of items that this host holds, if it holds any. */
+  /** {@code activity} makes a sentence of the number of items that this host holds, if any. */
   public Work asWork(IntFunction<String> activity) {
     int here = view.workersOn(self).mapToInt(view::count).sum();
     return new Work(
@@ -33,10 +33,10 @@ public record PoolWork(PoolView view, Work.Kind kind, String self) implements Wo
     Map<String, Long> held = new HashMap<>();
     Map<String, Long> room = new HashMap<>();
     Set<String> failing = new HashSet<>();
-    Map<String, Long> outdone = outdoneWorkers();
+    Map<String, Long> failedSince = workersWithFailures();
     for (PoolWorker worker : pool.workers()) {
       held.merge(worker.getNode(), (long) view.count(worker), Long::sum);
-      if (keepsFailing(worker, outdone)) {
+      if (keepsFailing(worker, failedSince)) {
         failing.add(worker.getNode());
       } else if (Pool.canTakeItems(worker)) {
         room.merge(worker.getNode(), (long) Pool.capacity(worker), Long::sum);
@@ -56,16 +56,16 @@ public record PoolWork(PoolView view, Work.Kind kind, String self) implements Wo
    * The workers on which an item has failed that another worker holds now: by their IDs, the epoch
    * of the first such grant.
    */
-  private Map<String, Long> outdoneWorkers() {
+  private Map<String, Long> workersWithFailures() {
     Pool pool = view.pool();
-    Map<String, Long> outdone = new HashMap<>();
+    Map<String, Long> failedSince = new HashMap<>();
     for (String item : pool.failing()) {
       String failedOn = pool.history(item).failedOn();
       pool.holder(item)
           .filter(it -> !it.worker().getId().equals(failedOn))
-          .ifPresent(it -> outdone.merge(failedOn, it.epoch(), Math::min));
+          .ifPresent(it -> failedSince.merge(failedOn, it.epoch(), Math::min));
     }
-    return outdone;
+    return failedSince;
   }
 
   /**
@@ -73,9 +73,9 @@ public record PoolWork(PoolView view, Work.Kind kind, String self) implements Wo
    * takes a minute. Until then it counts as failing unless an item from before runs well on it. A
    * candidate has that status also when its task has only returned.
    */
-  private boolean keepsFailing(PoolWorker worker, Map<String, Long> outdone) {
+  private boolean keepsFailing(PoolWorker worker, Map<String, Long> failedSince) {
     Pool pool = view.pool();
-    Long since = outdone.get(worker.getId());
+    Long since = failedSince.get(worker.getId());
     return (kind == Work.Kind.POOL && WorkerState.of(worker) == WorkerState.PAUSED)
         || (since != null
             && pool.grantsOf(worker.getId()).entrySet().stream()

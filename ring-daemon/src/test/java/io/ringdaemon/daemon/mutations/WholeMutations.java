@@ -103,7 +103,7 @@ final class WholeMutations {
           new Mutation(
               "drain: failing workers count as room",
               DAEMON + "feature/workers/PoolWork.java",
-              "if (keepsFailing(worker, outdone)) {",
+              "if (keepsFailing(worker, failedSince)) {",
               "if (false) {",
               PROVEN + "workersThatFailEndTheDrainAndThenCountAsNoRoom"),
           new Mutation(
