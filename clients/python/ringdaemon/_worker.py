@@ -18,7 +18,7 @@ from ._item import Item
 from ._loops import _running_loop
 from ._participant import _Participant
 from ._pool_link import _HttpPoolLink
-from ._signals import _noting_signals
+from ._signals import _SignalNote
 from ._worker_loop import _Stopping, _WorkerLoop
 
 
@@ -118,9 +118,9 @@ class Worker:
 
 
 def _run_until_stopped(start: Callable[[], Worker]) -> None:
-    with _noting_signals() as signalled, start() as worker, contextlib.suppress(PoolError):  # leave() raises it again
+    with _SignalNote() as stop_signal, start() as worker, contextlib.suppress(PoolError):  # leave() raises it again
         warned = False
-        while not signalled() and not _ended_by_ctrl_c() and not worker.wait(0.05):
+        while not stop_signal.has_come and not _ended_by_ctrl_c() and not worker.wait(0.05):
             if _main_thread_has_ended() and not _ended_by_ctrl_c() and not warned and not threading.current_thread().daemon:
                 warned = True
                 _logger.warning("The main thread has ended, and %s keeps the process alive. To end with the program, use Leader or Worker", worker.id)

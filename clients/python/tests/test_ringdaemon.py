@@ -1102,7 +1102,7 @@ def record(item):
     reader, writer = os.pipe()
     child = os.fork()
     if not child:
-        print("child", item.held(), flush=True)
+        print("child", item.held(), signal.getsignal(signal.SIGTERM) == signal.SIG_DFL, flush=True)
         os.write(writer, b"x")
         time.sleep(60)
         os._exit(0)
@@ -1231,7 +1231,7 @@ class Working(HttpCase):
         for count, name in enumerate(["SIGTERM", "SIGINT"], 1):
             command = [sys.executable, "-B", "-W", "ignore::DeprecationWarning", "-c", WORKING % name]
             output = subprocess.check_output(command, cwd=PROJECT, stderr=subprocess.STDOUT, text=True, timeout=PATIENCE)
-            self.assertEqual(output, "child False\nparent True 15\nstopped False\nreturned True\n")
+            self.assertEqual(output, "child False True\nparent True 15\nstopped False\nreturned True\n")
             self.assertEqual(len(self.daemon.sent("DELETE")), count)
 
 

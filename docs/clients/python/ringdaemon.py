@@ -1109,32 +1109,38 @@ def _in_main_thread() -> bool:
     return threading.current_thread() is threading.main_thread()
 
 
-@contextlib.contextmanager
-def _noting_signals() -> Iterator[Callable[[], bool]]:
-    """Catches the first SIGTERM or Ctrl-C, and gives a function that says whether it has come.
+class _SignalNote:
+    """Catches the first SIGTERM or Ctrl-C while it is entered.
 
-    Ask it several times a second: a signal that another thread gets doesn't wake the main thread, which runs the handler.
+    Read `has_come` several times a second: a signal that another thread gets doesn't wake the main thread, which runs the handler.
     """
-    handlers: dict[int, Any] = {number: signal.getsignal(number) for number in _STOP_SIGNALS if _in_main_thread()}
-    process, signalled = _Process(), False
 
-    def restore_handlers() -> None:
-        for number, handler in handlers.items():
-            signal.signal(number, signal.SIG_DFL if handler is None else handler)
+    def __init__(self) -> None:
+        self.has_come = False
+        self._process = _Process()
+        self._earlier: dict[int, Any] = {}
 
-    def on_signal(number: int, frame: object) -> None:
-        nonlocal signalled
-        signalled = True
-        restore_handlers()  # a second signal acts as usual
-        if not process.is_current():  # a forked child has inherited this handler
+    def __enter__(self) -> Self:
+        if _in_main_thread():
+            self._earlier = {number: signal.getsignal(number) for number in _STOP_SIGNALS}
+            _after_forks(self._restore)  # Python runs no handler during a call into C, so a child that kept it could outlast SIGTERM
+            for number in _STOP_SIGNALS:
+                signal.signal(number, self._on_signal)
+        return self
+
+    def __exit__(self, *failure: object) -> None:
+        self._restore()
+
+    def _restore(self) -> None:
+        for number, handler in self._earlier.items():
+            if _in_main_thread() and signal.getsignal(number) == self._on_signal:
+                signal.signal(number, handler or signal.SIG_DFL)
+
+    def _on_signal(self, number: int, frame: object) -> None:
+        self.has_come = True
+        self._restore()  # a second signal acts as usual
+        if not self._process.is_current():  # a forked child that hasn't restored its handlers yet
             signal.raise_signal(number)
-
-    try:
-        for number in handlers:
-            signal.signal(number, on_signal)
-        yield lambda: signalled
-    finally:
-        restore_handlers()
 
 
 class _SignalDelay:
@@ -1147,6 +1153,7 @@ class _SignalDelay:
         self._arrived: set[int] = set()
         self._wake: queue.SimpleQueue[int] = queue.SimpleQueue()  # unlike a lock, it is safe in a signal handler
         self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in numbers}
+        _after_forks(self.close)
         _spawn("ringdaemon-signals", self._run)
 
     def close(self) -> None:
@@ -4171,9 +4178,9 @@ class Worker:
 
 
 def _run_until_stopped(start: Callable[[], Worker]) -> None:
-    with _noting_signals() as signalled, start() as worker, contextlib.suppress(PoolError):  # leave() raises it again
+    with _SignalNote() as stop_signal, start() as worker, contextlib.suppress(PoolError):  # leave() raises it again
         warned = False
-        while not signalled() and not _ended_by_ctrl_c() and not worker.wait(0.05):
+        while not stop_signal.has_come and not _ended_by_ctrl_c() and not worker.wait(0.05):
             if _main_thread_has_ended() and not _ended_by_ctrl_c() and not warned and not threading.current_thread().daemon:
                 warned = True
                 _logger.warning("The main thread has ended, and %s keeps the process alive. To end with the program, use Leader or Worker", worker.id)

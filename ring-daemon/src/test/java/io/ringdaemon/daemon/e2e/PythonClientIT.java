@@ -22,7 +22,7 @@ class PythonClientIT {
     assumeTrue(python.isPresent(), "needs python3");
     Path log = folder.resolve("log");
     Process process =
-        new ProcessBuilder(python.get().toString(), "-B", "-m", "unittest", "-v")
+        new ProcessBuilder(python.get().toString(), "-B", "-m", "unittest", "--buffer")
             .directory(PROJECT.toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
