@@ -29,6 +29,8 @@
   </modules>
 
   <properties>
+    <!-- Tests that need the large driver of a browser; the profile "browser" has none left out. -->
+    <left.out>**/browser/**</left.out>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>

@@ -78,11 +78,6 @@
     </dependency>
   </dependencies>
 
-  <properties>
-    <!-- Tests that need the large driver; the profile "browser" has none left out. -->
-    <left.out>**/browser/**</left.out>
-  </properties>
-
   <build>
     <resources>
       <resource>

@@ -14,7 +14,7 @@
 </form>
 @elseif(page.mayChange() && finding.forget().size() > 1)
 <p class="act"><a class="button danger" href="?ask=down">Forget ${finding.forget().size()} instances…</a> <span>${finding.action()}</span></p>
-@elseif(!finding.action().isEmpty())
-<p>${finding.action()}</p>
+@else
+@template.advice(finding = finding)
 @if(!finding.forget().isEmpty())@template.signIn(purpose = "forget " + (finding.forget().size() == 1 ? Wording.names(finding.forget()) : "them"))@endif
 @endif

@@ -1,6 +1,6 @@
 @import io.ringdaemon.web.page.Circle
 @param Circle circle
-<figure class="circle" data-live="circle">
+<figure class="circle" data-key="circle">
 <svg viewBox="0 0 360 360" role="img" aria-label="${circle.words()}">
 <defs><pattern id="hatch" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><rect class="hatch" width="3" height="7"/></pattern></defs>
 @for(var piece : circle.pieces())

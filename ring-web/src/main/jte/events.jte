@@ -5,7 +5,7 @@
 @else
 <ol class="events">
 @for(var event : events)
-<li><time datetime="${event.at().machine()}" title="${event.at().utc()}">${event.at().clock()}</time> <span class="age">${event.at().age()} ago</span> <span>@if(!event.ring().isEmpty())<bdi>${event.ring()}</bdi>: @endif@if(!event.instance().isEmpty())<b><bdi>${event.instance()}</bdi></b> @endif<bdi>${event.text()}</bdi></span></li>
+<li data-key="${event.at().machine()}"><time datetime="${event.at().machine()}" title="${event.at().utc()}">${event.at().clock()}</time> <span class="age">${event.at().relative()}</span> <span>@if(!event.ring().isEmpty())<bdi>${event.ring()}</bdi>: @endif@if(!event.instance().isEmpty())<b><bdi>${event.instance()}</bdi></b> @endif<bdi>${event.text()}</bdi></span></li>
 @endfor
 </ol>
 @endif

@@ -2,18 +2,18 @@
 @import io.ringdaemon.web.page.FeaturePage
 @import io.ringdaemon.web.health.Wording
 @param FeaturePage.View view
-!{var page = view.page(); var findings = page.findings(); var mayChange = view.frame().visitor().mayChange(); var parent = page.item().flatMap(FeaturePage.Item::parent);}
-@template.layout(frame = view.frame(), content = @`
+!{var page = view.page(); var findings = view.findings(); var mayChange = view.frame().visitor().mayChange(); var parent = page.item().flatMap(FeaturePage.Item::parent);}
+@template.layout(frame = view.frame(), outcome = view.outcome(), content = @`
 <div class="feature" data-every-beat>
-<div class="title" data-live="title"><h1>@if(page.item().isPresent())<a href="${page.feature().path()}">${page.feature().title()}</a> / @endif@if(parent.isPresent())<a href="${parent.get().address().href()}"><bdi>${parent.get().name()}</bdi></a> / @endif<bdi>${view.frame().heading()}</bdi></h1><p>${page.subject()}</p></div>
-<div data-live="verdict">
+<div class="title" data-key="title"><h1>@if(page.item().isPresent())<a href="${page.feature().path()}">${page.feature().title()}</a> / @endif@if(parent.isPresent())<a href="${parent.get().address().href()}"><bdi>${parent.get().name()}</bdi></a> / @endif<bdi>${view.frame().heading()}</bdi></h1><p>${page.subject()}</p></div>
+<div data-key="verdict">
 @if(!findings.isEmpty())
 !{var first = findings.get(0);}
 <section class="verdict ${first.level().style()}" aria-label="Health">
-<p class="what"><span class="sign" aria-hidden="true">${first.level().sign()}</span> <span class="vh">${first.level().word()}: </span><bdi>${first.what()}</bdi></p>
-@if(!(first.effect() + first.action()).isEmpty())<p><bdi>${first.effect()}</bdi> ${first.action()}@template.details(href = view.details(first))</p>@endif
+@template.headline(finding = first)
+@template.advice(finding = first, details = view.details(first))
 @if(!view.actions().isEmpty() && !mayChange)@template.signIn(purpose = "make changes")
-@elseif(!view.actions().isEmpty())<div class="act">@template.buttons(actions = view.actions(), address = view.address().href(), size = "")</div>@endif
+@elseif(!view.actions().isEmpty())<div class="act">@template.buttons(actions = view.actions(), address = view.shown(), size = "")</div>@endif
 @if(findings.size() > 1)<ul class="findings">@for(var other : findings.subList(1, findings.size()))@template.finding(finding = other, details = view.details(other))@endfor</ul>@endif
 </section>
 @endif
@@ -21,7 +21,7 @@
 @if(!page.tiles().isEmpty())@template.tiles(tiles = page.tiles())@endif
 @if(page.item().isPresent())
 !{var item = page.item().get();}
-<div data-live="output">
+<div data-key="output">
 @for(var output : item.outputs())
 <h2>${output.title()}</h2>
 <p class="sub"><bdi>${output.note()}</bdi></p>
@@ -30,19 +30,19 @@
 </div>
 @if(!item.timeline().equals(Timeline.NONE))
 <h2>Time line</h2>
-<div data-live="timeline">@template.timeline(timeline = item.timeline())</div>
+<div data-key="timeline">@template.timeline(timeline = item.timeline())</div>
 @endif
 @endif
 @if(view.search().isPresent())
 <form method="get" action="${view.address().path()}" class="filter" role="search">
 @for(var field : view.address().query().entrySet())<input type="hidden" name="${field.getKey()}" value="${field.getValue()}">@endfor
-<label for="q">Search by name</label>
+<label for="q">Search</label>
 <input id="q" name="q" value="${view.search().get()}" autocomplete="off" spellcheck="false">
 <button>Search</button>
 </form>
 @endif
 @for(var table : view.tables())
-<section id="${table.id()}" aria-label="${table.title()}" data-live="table ${table.title()}">
+<section id="${table.id()}" aria-label="${table.title()}" data-key="table ${table.title()}">
 <h2>${table.title()}</h2>
 @if(table.rows().isEmpty())
 <p>${table.empty()}</p>
@@ -52,13 +52,13 @@
 <thead><tr>@for(var column : table.columns())<th scope="col" class="${column.number() ? "number" : null}">${column.name()}</th>@endfor@if(actions)<th scope="col"><span class="vh">Actions</span></th>@endif</tr></thead>
 <tbody>
 @for(var row : table.rows())
-<tr class="${row.warning() ? "warning" : null}">
+<tr data-key="${row.key()}" class="${row.warning() ? "warning" : null}">
 <th scope="row">@template.cell(cell = row.cells().get(0))</th>
 @for(int i = 1; i < row.cells().size(); i++)
 !{var column = table.columns().get(i); var cell = row.cells().get(i);}
 <td data-label="${brief ? null : column.name()}" class="${column.number() ? "number " : ""}${brief ? cell.part() : ""}">@template.cell(cell = cell)</td>
 @endfor
-@if(actions)<td class="actions ${brief ? "wide-only" : ""}">@template.buttons(actions = row.actions(), address = view.address().href(), size = "small")</td>@endif
+@if(actions)<td class="actions ${brief ? "wide-only" : ""}"><div>@template.buttons(actions = row.actions(), address = view.shown(), size = "small")</div></td>@endif
 </tr>
 @endfor
 </tbody>
@@ -75,5 +75,11 @@
 @endif
 </section>
 @endfor
+@if(!view.notices().isEmpty())
+<section aria-label="Notices" data-key="notices">
+<h2>Notices</h2>
+<ul class="findings">@for(var notice : view.notices())@template.finding(finding = notice, details = view.details(notice))@endfor</ul>
+</section>
+@endif
 </div>
 `)

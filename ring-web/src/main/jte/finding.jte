@@ -1,4 +1,6 @@
+@import gg.jte.Content
 @import io.ringdaemon.web.Finding
 @param Finding finding
 @param String details = ""
-<li class="${finding.level().style()}"><span class="sign" aria-hidden="true">${finding.level().sign()}</span><span class="vh">${finding.level().word()}: </span> <b><bdi>${finding.what()}</bdi></b> <bdi>${finding.effect()}</bdi> @if(!finding.command().isEmpty())<code>${finding.command()}</code> @endif${finding.action()}@template.details(href = details)@if(finding.isWarning()) <a href="${finding.code().runbook()}"><code>${finding.code().word()}</code></a>@endif</li>
+@param Content action = null
+<li data-key="${finding.code().word()}" class="${finding.level().style()}"><span class="sign" aria-hidden="true">${finding.level().sign()}</span><span class="vh">${finding.level().word()}: </span> <b><bdi>${finding.headline()}</bdi></b> <bdi>@template.linked(text = (finding.afterHeadline() + " " + finding.effect()).strip())</bdi> @if(!finding.command().isEmpty())<code>${finding.command()}</code> @endif@if(action != null)${action}@else@template.linked(text = finding.action())@template.details(href = details)@template.runbook(finding = finding)@endif</li>

@@ -5,11 +5,11 @@
 <section class="verdict warning">
 <p class="what"><span class="sign" aria-hidden="true">▲</span> <bdi>${page.what()}</bdi></p>
 @for(var effect : page.effects())
-<p><bdi>${effect}</bdi></p>
+<p><bdi>@template.linked(text = effect)</bdi></p>
 @endfor
 </section>
 @if(!page.wrong().isEmpty())<p class="wrong" role="alert"><span class="sign" aria-hidden="true">✖</span> <bdi>${page.wrong()}</bdi></p>@endif
-<form method="post" action="${page.action()}" class="confirm">
+@template.confirm(frame = page.frame(), action = page.action(), purpose = "do that", content = @`
 <input type="hidden" name="from" value="page">
 @if(page.typed().isEmpty())<input type="hidden" name="expect" value="down">@endif
 @for(var id : page.ids())
@@ -23,8 +23,7 @@
 <input id="typed" name="typed" autocomplete="off" spellcheck="false" required>
 @endif
 <button class="danger"><bdi>${page.heading().replace("?", "")}</bdi></button>
-<a class="button" href="${page.action()}">Cancel</a>
-</form>
+`)
 @if(page.ids().size() > 1)
 <table class="short">
 <thead><tr><th scope="col">Instance</th><th scope="col">Status</th><th scope="col">Last contact</th><th scope="col">Share of keys</th></tr></thead>

@@ -2,7 +2,7 @@
 @param InstancePage page
 @template.layout(frame = page.frame(), content = @`
 <div class="title"><h1><bdi>${page.row().name()}</bdi></h1><p>An instance of the ring <a href="${page.action()}"><bdi>${page.ring()}</bdi></a></p></div>
-<section class="verdict ${page.row().style()}" data-live="verdict" aria-label="Health">
+<section class="verdict ${page.row().style()}" data-key="verdict" aria-label="Health">
 <p class="what"><span class="sign" aria-hidden="true">${page.level().sign()}</span> <bdi>${page.what()}</bdi></p>
 @if(page.row().leader() || page.row().self() || !page.nodeHref().isEmpty())
 <p>@if(page.row().leader())It is the leader. @endif@if(page.row().self())It runs on this node.@elseif(!page.nodeHref().isEmpty())<a href="${page.nodeHref()}">Open this ring on its node</a>@endif</p>
@@ -10,20 +10,20 @@
 @if(page.mayChange())
 <form method="post" action="${page.action()}" class="act">
 <a class="button ${page.row().down() ? "danger" : ""}" href="${page.row().confirm()}">Forget…</a>
-@if(page.row().leader())<button name="resign" value="${page.row().id()}" title="Another instance takes over. This one can lead again after a few seconds.">Step down</button>@endif
 <input type="hidden" name="on" value="${!page.row().readOnly()}">
 <button name="readOnly" value="${page.row().id()}" title="A read-only instance gets no new tenants in shuffle shards. Its keys don't change.">${page.row().readOnly() ? "End read-only" : "Make read-only"}</button>
+@if(page.row().leader())<button name="resign" value="${page.row().id()}" title="Another instance takes over. This one can lead again after a few seconds.">Step down</button>@endif
 </form>
 @else
 @template.signIn(purpose = "forget or change it")
 @endif
 </section>
-<dl class="facts" data-live="facts">
+<dl class="facts" data-key="facts">
 @for(var fact : page.facts())
 <div><dt>${fact.name()}</dt><dd><bdi>${fact.value()}</bdi></dd></div>
 @endfor
 </dl>
-<section aria-labelledby="events-title" data-live="events">
+<section aria-labelledby="events-title" data-key="events">
 <h2 id="events-title">Recent events</h2>
 @template.events(events = page.events())
 </section>

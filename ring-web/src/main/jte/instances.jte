@@ -5,7 +5,7 @@
 <h2 id="instances-title">Instances</h2>
 @if(table.search())
 <form method="get" action="${page.action()}#instances-title" class="filter" role="search" aria-label="Instances">
-<label for="q">Search by ${table.ofApplications() ? "ID, address, host or label" : "ID or address"}</label>
+<label for="q">Search</label>
 <input id="q" name="q" value="${table.text()}" autocomplete="off" spellcheck="false">
 @if(!table.zones().isEmpty())
 <label for="zone">Zone</label>
@@ -23,7 +23,7 @@
 <a href="${page.action()}">Clear filters</a>
 </form>
 @endif
-<div data-live="instances">
+<div data-key="instances">
 @if(table.search())
 <ul class="chips">
 @for(var chip : table.chips())
@@ -35,7 +35,7 @@
 <p>${table.total() == 0 ? "No instances yet." : "No matching instances."}</p>
 @else
 <%-- Of its own: Enter on a checkbox presses the first button of the form around the table. --%>
-<form method="post" action="${page.action()}" id="forget-one">
+<form method="post" action="${page.action() + page.filters()}" id="forget-one">
 <input type="hidden" name="expect" value="down">
 <input type="hidden" name="from" value="page">
 </form>

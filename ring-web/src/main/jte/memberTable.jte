@@ -2,15 +2,15 @@
 @param java.util.List<MemberRow> members
 @param boolean zones
 @if(members.isEmpty())
-<p>No ring on this node uses gossip.</p>
+<p>No host is known yet.</p>
 @else
 <table>
 <thead><tr><th scope="col">Node</th><th scope="col">Status</th>@if(zones)<th scope="col">Zone</th>@endif<th scope="col">Last contact</th><th scope="col">Uptime</th><th scope="col">Version</th></tr></thead>
 <tbody>
 @for(var member : members)
-<tr class="${member.style()}">
+<tr data-key="${member.name()}" class="${member.style()}">
 <th scope="row"><span class="who">@if(member.href().isEmpty())<b class="id"><bdi>${member.name()}</bdi></b>@else<a class="id" href="${member.href()}"><bdi>${member.name()}</bdi></a>@endif<span class="sub"><bdi>${member.addr()}</bdi>@if(member.self()) · this node@endif</span></span></th>
-<td data-label="Status"><span><span class="health ${member.style()}">${member.status()}</span><span class="sub">for @template.when(when = member.since())</span>
+<td data-label="Status"><span><span class="health ${member.style()}">${member.status()}</span><span class="sub">for @if(member.lastContact().isEmpty())at least @endif@template.when(when = member.since())@if(!member.advice().isEmpty()) · <a href="${member.advice()}">What to do</a>@endif</span>
 @if(!member.relay().isEmpty())
 <span class="sub disagree">reached through <bdi>${member.relay()}</bdi></span>
 @endif
@@ -22,7 +22,7 @@
 @endfor
 </span></td>
 @if(zones)<td data-label="Zone"><bdi>${member.zone().isEmpty() ? "none" : member.zone()}</bdi></td>@endif
-<td data-label="Last contact">@if(member.self())–@else<span>@template.when(when = member.lastContact()) ago</span>@endif</td>
+<td data-label="Last contact">@if(member.self())–@elseif(member.lastContact().isEmpty())<span>none since this daemon started</span>@else@template.when(when = member.lastContact().get(), lasts = false)@endif</td>
 <td data-label="Uptime">@if(member.life().isPresent())@template.when(when = member.life().get())@else<span>unknown</span>@endif</td>
 <td data-label="Version"><span><bdi>${member.release().isEmpty() ? "unknown" : member.release()}</bdi>@if(!member.build().isEmpty())<span class="sub">${member.build()}</span>@endif</span></td>
 </tr>

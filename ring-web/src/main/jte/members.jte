@@ -1,21 +1,23 @@
 @import io.ringdaemon.web.page.MembersPage
 @param MembersPage page
-@template.layout(frame = page.frame(), content = @`
-<div class="title"><h1>Members</h1><p>The nodes of this cluster, as this node sees them</p></div>
-<section class="verdict ${page.verdict().level().style()}" data-live="verdict" aria-label="Health">
-<p class="what"><span class="sign" aria-hidden="true">${page.verdict().level().sign()}</span> <span class="vh">${page.verdict().level().word()}: </span>${page.verdict().what()}</p>
-@if(!page.verdict().effect().isEmpty())<p>${page.verdict().effect()} ${page.verdict().action()}</p>@endif
+!{var mayChange = page.frame().visitor().mayChange();}
+@template.layout(frame = page.frame(), outcome = page.outcome(), content = @`
+<div class="title"><h1>Members</h1><p>The hosts of this cluster, as this node sees them</p></div>
+<section class="verdict ${page.verdict().level().style()}" data-key="verdict" aria-label="Health">
+@template.headline(finding = page.verdict())
+@template.advice(finding = page.verdict())
+@if(!page.others().isEmpty())<ul class="findings">@for(var other : page.others())@template.finding(finding = other)@endfor</ul>@endif
 </section>
-<section aria-label="Members" data-live="members">
+<section aria-label="Members" data-key="members" data-every-beat>
 @template.memberTable(members = page.members(), zones = page.zones())
 </section>
-<section aria-labelledby="keys-title" data-live="keys">
+<section aria-labelledby="keys-title" data-key="keys">
 <h2 id="keys-title">Gossip store</h2>
 @if(page.keys().isEmpty())
 <p>No ring on this node uses gossip.</p>
 @else
 <table>
-<thead><tr><th scope="col">Key</th><th scope="col">Codec</th><th scope="col" class="number">Version</th><th scope="col" class="number">Entries</th><th scope="col" class="number">Tombstones</th><th scope="col" class="number">Size</th><th scope="col">Last changed</th><th scope="col"><span class="vh">Action</span></th></tr></thead>
+<thead><tr><th scope="col">Key</th><th scope="col">Codec</th><th scope="col" class="number">Version</th><th scope="col" class="number">Entries</th><th scope="col" class="number">Tombstones</th><th scope="col" class="number">Size</th><th scope="col">Last changed</th>@if(mayChange)<th scope="col"><span class="vh">Action</span></th>@endif</tr></thead>
 <tbody>
 @for(var key : page.keys())
 <tr>
@@ -25,8 +27,8 @@
 <td data-label="Entries" class="number">${key.entries()}</td>
 <td data-label="Tombstones" class="number">${key.tombstones()}</td>
 <td data-label="Size" class="number">${key.size()}</td>
-<td data-label="Last changed"><span>@template.when(when = key.updated()) ago</span></td>
-<td>@if(!key.deleted())<a href="${key.deletion()}">Delete <span class="vh"><bdi>${key.key()}</bdi></span></a>@endif</td>
+<td data-label="Last changed">@template.when(when = key.updated(), lasts = false)</td>
+@if(mayChange)<td>@if(!key.deleted())<a href="${key.deletion()}">Delete<span class="vh"> <bdi>${key.key()}</bdi></span>…</a>@endif</td>@endif
 </tr>
 @endfor
 </tbody>
@@ -34,7 +36,7 @@
 @endif
 </section>
 @if(page.gossip().isPresent())
-<section aria-labelledby="gossip-title" data-live="gossip">
+<section aria-labelledby="gossip-title" data-key="gossip">
 <h2 id="gossip-title">Gossip</h2>
 <p>${page.gossip().get().delay()} ${page.gossip().get().queued()} ${page.gossip().get().queued() == 1 ? "change" : "changes"} queued.@if(!page.gossip().get().zone().isEmpty()) Gossip stays in zone <bdi>${page.gossip().get().zone()}</bdi>. Bridge nodes relay it to other zones.@endif</p>
 @if(!page.gossip().get().messages().isEmpty())

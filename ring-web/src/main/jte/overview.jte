@@ -3,7 +3,7 @@
 @param OverviewPage page
 @template.layout(frame = page.frame(), content = @`
 <h1>Overview</h1>
-<div data-live="alerts">
+<div data-key="alerts">
 @if(!page.problems().isEmpty())
 !{var worst = page.problems().get(0).finding().level(); var more = page.otherProblems() + page.otherConsequences();}
 <section class="verdict ${worst.style()}" aria-label="Health">
@@ -13,14 +13,14 @@
 </section>
 @endif
 </div>
-<div data-live="features">
+<div data-key="features">
 @if(!page.features().isEmpty())
 <h2>Work</h2>
 <ul class="ring-lines">
 @for(var card : page.features())
-<li class="card ${card.verdict().level().style()}">
+<li data-key="${card.href()}" class="card ${card.verdict().level().style()}">
 <h3><a href="${card.href()}">${card.title()}</a></h3>
-<p class="what"><span class="sign" aria-hidden="true">${card.verdict().level().sign()}</span> <span class="vh">${card.verdict().level().word()}: </span><bdi>${card.verdict().what()}</bdi></p>
+<p class="what"><span class="sign" aria-hidden="true">${card.verdict().level().sign()}</span> <span class="vh">${card.verdict().level().word()}: </span><bdi>${card.verdict().headline()}</bdi></p>
 @for(var line : card.lines())
 <p class="line"><a href="${line.href()}"><bdi>${Wording.shown(line.name())}</bdi></a> <span class="sub"><span class="health ${line.level().style()}">${Wording.capital(line.status())}</span> · <bdi>${Wording.shown(line.note())}</bdi></span></p>
 @endfor
@@ -30,23 +30,23 @@
 </ul>
 @endif
 </div>
-<section aria-labelledby="rings-title" data-live="rings">
+<section aria-labelledby="rings-title" data-key="rings">
 <h2 id="rings-title">Rings</h2>
 @if(page.rings().isEmpty())
 <p>This node has no rings. If it should find them, check the members or the store that it was given.</p>
 @else
 <ul class="ring-lines">
 @for(var ring : page.rings())
-<li class="card ${ring.verdict().level().style()}">
+<li data-key="${ring.href()}" class="card ${ring.verdict().level().style()}">
 <h3><a href="${ring.href()}"><bdi>${ring.name()}</bdi></a></h3>
-<p class="what"><span class="sign" aria-hidden="true">${ring.verdict().level().sign()}</span> <span class="vh">${ring.verdict().level().word()}: </span>${ring.verdict().what()}</p>
+<p class="what"><span class="sign" aria-hidden="true">${ring.verdict().level().sign()}</span> <span class="vh">${ring.verdict().level().word()}: </span>${ring.verdict().headline()}</p>
 <p class="sub">${ring.up()}@if(!ring.leader().isEmpty()) · leader: <bdi>${ring.leader()}</bdi>@endif</p>
 </li>
 @endfor
 </ul>
 @endif
 </section>
-<section aria-labelledby="node-title" data-live="node">
+<section aria-labelledby="node-title" data-key="node">
 <h2 id="node-title">This node</h2>
 <dl class="facts">
 @for(var fact : page.facts())
@@ -54,14 +54,14 @@
 @endfor
 </dl>
 </section>
-<section aria-labelledby="members-title" data-live="members">
+<section aria-labelledby="members-title" data-key="members">
 <h2 id="members-title">Members</h2>
 @template.memberTable(members = page.members(), zones = false)
 @if(page.otherMembers() > 0)
 <p><a href="${"/memberlist"}">and ${page.otherMembers()} more</a></p>
 @endif
 </section>
-<section aria-labelledby="events-title" data-live="events">
+<section aria-labelledby="events-title" data-key="events">
 <h2 id="events-title">Recent events</h2>
 @template.events(events = page.events())
 </section>

@@ -21,7 +21,7 @@
 @endfor
 </form>
 @if(page.key().asked())
-<div class="answer" role="status" data-live="answer">
+<div class="answer" role="status" data-key="answer">
 <p>@if(page.key().failed())<span class="sign alarm" aria-hidden="true">✖</span> @endif<bdi>${page.key().answer()}</bdi></p>
 @if(!page.key().owners().isEmpty())
 <ol class="owners">

@@ -1,7 +1,7 @@
 @import io.ringdaemon.web.page.PartitionPage
 @param PartitionPage page
 !{var first = page.findings().get(0);}
-@template.layout(frame = page.frame(), content = @`
+@template.layout(frame = page.frame(), outcome = page.outcome(), content = @`
 <div class="title">
 <h1><bdi>${page.name()}</bdi></h1>
 <details id="how">
@@ -10,10 +10,9 @@
 still read, until nobody needs its data any more.</p>
 </details>
 </div>
-<section class="verdict ${first.level().style()}" data-live="verdict" aria-label="Health">
-<p class="what"><span class="sign" aria-hidden="true">${first.level().sign()}</span> <span class="vh">${first.level().word()}: </span><bdi>${first.what()}</bdi></p>
-@if(!first.effect().isEmpty())<p><bdi>${first.effect()}</bdi></p>@endif
-@if(!first.action().isEmpty())<p>${first.action()}</p>@endif
+<section class="verdict ${first.level().style()}" data-key="verdict" aria-label="Health">
+@template.headline(finding = first)
+@template.advice(finding = first)
 @if(page.findings().size() > 1)
 <ul class="findings">
 @for(var other : page.findings().subList(1, page.findings().size()))
@@ -29,16 +28,16 @@ still read, until nobody needs its data any more.</p>
 @for(var effect : question.effects())
 <p><bdi>${effect}</bdi></p>
 @endfor
-<form method="post" action="${page.action()}" class="confirm">
+@template.confirm(frame = page.frame(), action = page.action(), purpose = "do that", content = @`
+<input type="hidden" name="from" value="page">
 <input type="hidden" name="partition_id" value="${question.partition()}">
 <input type="hidden" name="partition_state" value="${question.state()}">
 <button class="danger" name="action" value="change_state">${question.what().replace("?", "")}</button>
 <button name="action" value="change_state_and_lock">… and lock it</button>
-<a class="button" href="${page.action()}">Cancel</a>
-</form>
+`)
 </section>
 @endif
-<section aria-labelledby="partitions-title" data-live="partitions">
+<section aria-labelledby="partitions-title" data-key="partitions">
 <h2 id="partitions-title">Partitions</h2>
 @if(!page.instancesName().isEmpty())<p>Their owners are instances of the ring <a href="${page.instancesHref()}"><bdi>${page.instancesName()}</bdi></a>.</p>@endif
 @if(page.rows().isEmpty())
@@ -56,6 +55,7 @@ still read, until nobody needs its data any more.</p>
 @if(page.mayChange())
 <td class="do nowrap own-line"><form method="post" action="${page.action()}">
 <input type="hidden" name="partition_id" value="${row.number()}">
+<input type="hidden" name="from" value="page">
 <input type="hidden" name="locked" value="${String.valueOf(!row.locked())}">
 @if(!row.locked())<a class="button" href="${row.href()}">${row.next()}</a>@endif
 <button name="action" value="state_change_lock">${row.locked() ? "Unlock" : "Lock"}<span class="vh"> partition ${row.number()}</span></button>
@@ -72,7 +72,7 @@ Set <code>key_hash: mixed</code> for this partition ring on all nodes. That move
 @endif
 @endif
 </section>
-<section aria-labelledby="events-title" data-live="events">
+<section aria-labelledby="events-title" data-key="events">
 <h2 id="events-title">Recent events</h2>
 @template.events(events = page.events())
 </section>

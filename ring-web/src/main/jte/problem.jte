@@ -3,7 +3,7 @@
 @template.layout(frame = page.frame(), content = @`
 <h1>${page.title()}</h1>
 <section class="verdict ${page.status() >= 500 ? "alarm" : "warning"}">
-<p class="what"><span class="sign" aria-hidden="true">${page.status() >= 500 ? "✖" : "▲"}</span> <bdi>${page.detail()}</bdi></p>
+<p class="what"><span class="sign" aria-hidden="true">${page.status() >= 500 ? "✖" : "▲"}</span> <bdi>@template.linked(text = page.detail())</bdi></p>
 @if(!page.rings().isEmpty())
 <p>Rings on this node:
 @for(var ring : page.rings())

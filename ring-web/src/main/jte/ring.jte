@@ -1,7 +1,6 @@
 @import io.ringdaemon.web.page.RingPage
 @param RingPage page
-@template.layout(frame = page.frame(), content = @`
-@template.outcome(page = page)
+@template.layout(frame = page.frame(), outcome = page.outcome(), content = @`
 <div class="title">
 <h1><bdi>${page.name()}</bdi></h1>
 <details id="how">
@@ -15,7 +14,7 @@ If an instance goes down, others handle its keys until it is back. Replicas are 
 
 @template.tiles(tiles = page.tiles())
 
-<div class="notes" data-live="notes">
+<div class="notes" data-key="notes">
 @for(var note : page.notes())
 <p><bdi>${note}</bdi></p>
 @endfor
@@ -29,18 +28,18 @@ If an instance goes down, others handle its keys until it is back. Replicas are 
 @endif
 </aside>
 <div class="below">
-<div data-live="voters">@if(!page.voters().isEmpty())@template.voters(voters = page.voters())@endif</div>
+<div data-key="voters">@if(!page.voters().isEmpty())@template.voters(voters = page.voters())@endif</div>
 @if(page.zones().isPresent())
 @template.zones(zones = page.zones().get())
 @endif
-<section aria-labelledby="events-title" data-live="events">
+<section aria-labelledby="events-title" data-key="events">
 <h2 id="events-title">Recent events</h2>
 @template.events(events = page.events())
 </section>
 
 <details id="details">
 <summary>Ring details</summary>
-<dl class="facts" data-live="details">
+<dl class="facts" data-key="details">
 @for(var fact : page.details())
 <div><dt>${fact.name()}</dt><dd><bdi>${fact.value()}</bdi></dd></div>
 @endfor

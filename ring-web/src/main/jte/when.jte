@@ -1,3 +1,4 @@
 @import io.ringdaemon.web.health.When
 @param When when
-<span title="${when.utc()}">${when.age()}<span class="vh">, since ${when.utc()}</span></span>
+@param boolean lasts = true
+<span title="${when.utc()}">${lasts ? when.age() : when.relative()}<span class="vh">, ${lasts ? "since" : "at"} ${when.utc()}</span></span>

@@ -1,6 +1,6 @@
 @import io.ringdaemon.web.page.Zones
 @param Zones zones
-<section aria-labelledby="zones-title" data-live="zones">
+<section aria-labelledby="zones-title" data-key="zones">
 <h2 id="zones-title">Zones</h2>
 <table class="zones">
 <thead><tr><th scope="col">Zone</th><th scope="col" class="number">Instances</th><th scope="col" class="number">Problems</th><th scope="col">Share of keys</th><th scope="col">Largest share</th><th scope="col">Smallest share</th></tr></thead>

@@ -18,7 +18,7 @@ enum Standing {
   /** It should have taken the lock or kept it, and didn't. */
   SKIPPED("didn't take the lead, or didn't keep it"),
 
-  RESIGNED("was asked to resign; waits for another to lead, at most 30 s"),
+  RESIGNED("was asked to resign, so it waits a while"),
 
   ABSTAINING("says that it can't lead now; its own status tells why"),
 

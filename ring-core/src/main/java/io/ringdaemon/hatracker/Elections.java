@@ -3,6 +3,7 @@ package io.ringdaemon.hatracker;
 import io.ringdaemon.kv.StoreTrouble;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -15,6 +16,14 @@ public interface Elections {
   @FunctionalInterface
   interface Listener {
     void changed(List<HaTracker.Change> changes);
+  }
+
+  /**
+   * Tells the tracker when other nodes last saw the elected replicas, if it doesn't learn that by
+   * itself. Completes with whether all of them have answered. Elects nobody.
+   */
+  default CompletionStage<Boolean> refresh() {
+    return CompletableFuture.completedFuture(true);
   }
 
   /**

@@ -59,6 +59,8 @@ public final class HaTracker {
    * A cluster as this node sees it.
    *
    * @param lastSeen how long ago samples of the elected replica arrived, at this node or another
+   * @param isAssumed whether no samples are known since the election, or since this node has
+   *     learned of it. Then {@code lastSeen} counts from there
    * @param standby the replica whose samples were dropped last; empty if this node dropped none
    * @param standbySeen how long ago that was
    * @param duplicates samples that this node dropped
@@ -69,6 +71,7 @@ public final class HaTracker {
       Instant electedAt,
       long changes,
       Duration lastSeen,
+      boolean isAssumed,
       String standby,
       Duration standbySeen,
       long duplicates) {}
@@ -83,6 +86,9 @@ public final class HaTracker {
     private volatile String replica;
 
     private volatile long seen;
+
+    /** When {@link #seen} was last set without any samples. */
+    private volatile long assumed;
 
     /**
      * Up to when the elected replica has supplied samples, in Unix milliseconds: their latest
@@ -116,6 +122,7 @@ public final class HaTracker {
       this.elected = elected;
       this.replica = replica;
       this.seen = nanos;
+      this.assumed = nanos;
       this.standbySeen = nanos;
       this.newestSample = millis;
       this.backoffEnds = nanos;
@@ -138,6 +145,7 @@ public final class HaTracker {
         standby = replica;
         standbySeen = seen;
         seen = nanos;
+        assumed = nanos;
         seenElsewhere = true;
         refused = false;
         wasStored = false;
@@ -146,6 +154,10 @@ public final class HaTracker {
         replica = name;
       }
       elected = next;
+    }
+
+    private boolean isAssumed() {
+      return seenElsewhere && seen - assumed < SPREAD_OF_ELECTION.toNanos();
     }
 
     private void seen(long nanos, long newest) {
@@ -159,6 +171,9 @@ public final class HaTracker {
   }
 
   private static final int MAX_NAMES = 10_000;
+
+  /** Another node reports the moment at which it learned of an election as a sighting. */
+  private static final Duration SPREAD_OF_ELECTION = Duration.ofSeconds(2);
 
   /** The longest pauses of a sender that are waited for. A dead one is replaced that much later. */
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
@@ -442,6 +457,14 @@ public final class HaTracker {
         .toList();
   }
 
+  /** Clusters of which only other nodes can know that samples have arrived lately. */
+  List<String> unconfirmed(long nanos) {
+    return clusters.entrySet().stream()
+        .filter(it -> it.getValue().isAssumed() || nanos - it.getValue().seen >= timeoutNanos / 2)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
   /** Every cluster, in no order. Any thread. */
   public List<ClusterStatus> clusters(long nanos) {
     return clusters.entrySet().stream()
@@ -457,6 +480,7 @@ public final class HaTracker {
         Instant.ofEpochMilli(desc.electedAt()),
         desc.electedChanges(),
         age(nanos, cluster.seen),
+        cluster.isAssumed(),
         cluster.standby,
         age(nanos, cluster.standbySeen),
         cluster.duplicates);

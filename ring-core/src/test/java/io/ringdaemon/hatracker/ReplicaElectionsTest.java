@@ -77,6 +77,36 @@ class ReplicaElectionsTest {
     assertThat(last).hasSize(5);
   }
 
+  @Test
+  void aRefreshTellsAnIdleNodeWhetherTheElectedReplicaSends() {
+    TestNodes all = new TestNodes(3, 1, TestNodes.settings());
+    Node busy = all.nodes.get(0);
+    Node idle = all.nodes.get(2);
+    for (int scrape = 0; scrape < 20; scrape++) {
+      busy.samples("prod", "a", verdict -> {});
+      all.time.runFor(SCRAPE);
+    }
+    assertThat(idle.tracker.clusters(idle.loop.nanoTime()).get(0).lastSeen())
+        .isGreaterThan(TestNodes.TIMEOUT);
+
+    assertThat(refreshed(all, idle).lastSeen()).isLessThan(SCRAPE.multipliedBy(2));
+    assertThat(refreshed(all, idle).isAssumed()).isFalse();
+
+    idle.enter(elections -> elections.elect(new ClusterId("t", "prod"), "mistyped"));
+    all.time.runFor(SCRAPE);
+    busy.samples("prod", "a", verdict -> {});
+    assertThat(refreshed(all, idle).isAssumed()).isTrue();
+    assertThat(idle.elected("prod")).isEqualTo("mistyped");
+  }
+
+  private static HaTracker.ClusterStatus refreshed(TestNodes all, Node node) {
+    List<Boolean> answers = new ArrayList<>();
+    node.enter(elections -> elections.refresh().thenAccept(answers::add));
+    all.time.runFor(ROUND);
+    assertThat(answers).containsExactly(true);
+    return node.tracker.clusters(node.loop.nanoTime()).get(0);
+  }
+
   private static void check(
       TestNodes all, Map<String, Accepted> last, Server server, Verdict verdict) {
     if (verdict == Verdict.ACCEPT) {

@@ -13,7 +13,14 @@ import java.util.List;
  */
 public record Card(String well, List<Line> lines, List<Takeover> takeovers) {
   /** A link to a page, with a status and a few more words. */
-  public record Line(String name, String href, Finding.Level level, String status, String note) {}
+  public record Line(String name, String href, Finding.Level level, String status, String note) {
+    /** Not green, because it may be out of date. */
+    public Line uncertain() {
+      return level == Finding.Level.WELL
+          ? new Line(name, href, Finding.Level.NOTICE, status, note)
+          : this;
+    }
+  }
 
   /** The work of {@code name} that was taken from a host. {@code text} says which, and why. */
   public record Takeover(String name, String href, String host, Instant at, String text) {}

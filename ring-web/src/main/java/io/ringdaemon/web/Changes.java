@@ -29,6 +29,9 @@ public interface Changes {
    */
   CompletionStage<List<Sighting>> gone(String ring, List<String> ids);
 
+  /** Ends the maintenance of a host. Completes with whether it had one. */
+  CompletionStage<Boolean> endMaintenance(String host);
+
   /**
    * The conditions of a change.
    *

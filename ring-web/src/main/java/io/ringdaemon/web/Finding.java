@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,6 +34,7 @@ public record Finding(
     List<String> names,
     Details details) {
   private static final int MAX_NAMES = 10;
+  private static final Pattern NEXT_SENTENCE = Pattern.compile("(?<=\\.) (?=[A-Z])");
 
   /** Where to learn more: a page for browsers, and a command for terminals. Either may be empty. */
   public record Details(String href, String command) {
@@ -122,6 +124,16 @@ public record Finding(
         : Optional.of(
             notice(
                 ProblemCode.INFO, "This account's %s: %s%s.".formatted(kind, first, more), "", ""));
+  }
+
+  /** The first sentence of {@link #what}. */
+  public String headline() {
+    return NEXT_SENTENCE.split(what, 2)[0];
+  }
+
+  /** The further sentences of {@link #what}; may be empty. */
+  public String afterHeadline() {
+    return what.substring(headline().length()).strip();
   }
 
   /** False for a {@link #notice}. */

@@ -3,6 +3,7 @@ package io.ringdaemon.web;
 import io.ringdaemon.internal.Build;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The state of this node.
@@ -11,6 +12,7 @@ import java.util.List;
  * @param secondDaemon a command that starts a second daemon; empty if this one has seeds or has met
  *     another node
  * @param notReady why this node isn't ready, one line each; empty if it is ready
+ * @param incomplete why it doesn't have the cluster's state yet; completes "This daemon"
  */
 public record NodeStatus(
     String name,
@@ -22,7 +24,8 @@ public record NodeStatus(
     Instant now,
     String secondDaemon,
     List<Finding> problems,
-    List<String> notReady) {
+    List<String> notReady,
+    Optional<String> incomplete) {
   public String release() {
     return build.version();
   }

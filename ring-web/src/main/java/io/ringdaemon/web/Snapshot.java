@@ -23,15 +23,6 @@ public record Snapshot(
     List<MemberStatus> members,
     Summaries summaries,
     HostPlans plans) {
-  public Snapshot(
-      NodeStatus node,
-      List<RingStatus> rings,
-      List<PartitionRingStatus> partitionRings,
-      List<MemberStatus> members,
-      Summaries summaries) {
-    this(node, rings, partitionRings, members, summaries, HostPlans.NONE);
-  }
-
   /**
    * Made when they are first read. That means looking at every job and pool, and most requests
    * don't need it.

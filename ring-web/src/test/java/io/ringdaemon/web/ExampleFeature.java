@@ -1,11 +1,12 @@
 package io.ringdaemon.web;
 
 import io.ringdaemon.web.Finding.Level;
-import io.ringdaemon.web.http.HttpHandler;
+import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Router;
 import io.ringdaemon.web.page.Address;
 import io.ringdaemon.web.page.FeaturePage;
+import io.ringdaemon.web.page.FeatureRoutes;
 import io.ringdaemon.web.page.Table;
 import io.ringdaemon.web.page.Tile;
 import io.ringdaemon.web.page.Timeline;
@@ -15,13 +16,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A feature whose pages have every kind of cell and button. */
-final class ExampleFeature implements Feature {
+public final class ExampleFeature implements Feature {
   private static final Summary SUMMARY = new Summary("Example", "/example", List.of());
+
+  /** The rows, in their order. */
+  public volatile List<String> things = List.of("first", "<b>second", "long".repeat(30));
+
+  /** Further findings, which push the table down. */
+  public volatile List<Finding> findings = List.of();
+
+  /** What the buttons have done, as in "move first". */
+  public final List<String> changes = new CopyOnWriteArrayList<>();
 
   private final AtomicInteger loads = new AtomicInteger();
 
@@ -42,13 +53,24 @@ final class ExampleFeature implements Feature {
 
   @Override
   public void routes(Router router, DaemonState state) {
-    router.get("/example", HttpHandler.now(request -> page(request).render(state, request)));
+    var page = FeatureRoutes.of(state, this::page);
+    router.get("/example", page).post("/example", page.form(this::change));
+  }
+
+  private CompletionStage<String> change(Request request) {
+    String verb = request.form().has("remove") ? "remove" : "move";
+    String name = request.form().text(verb);
+    if (!things.contains(name)) {
+      throw HttpProblem.notFound("There is no such thing.");
+    }
+    changes.add(verb + " " + name);
+    things = things.stream().filter(it -> verb.equals("move") || !it.equals(name)).toList();
+    return CompletableFuture.completedFuture(name + " was " + verb + "d.");
   }
 
   private FeaturePage page(Request request) {
     boolean ofItem = request.query().has("thing");
-    Table<String> table =
-        new Table<>("Things", "No things.", List.of("first", "<b>second", "long".repeat(30)));
+    Table<String> table = new Table<>("Things", "No things.", things);
     if (ofItem) {
       table.text("Name", name -> name, name -> "a note");
     } else {
@@ -84,15 +106,18 @@ final class ExampleFeature implements Feature {
     return new FeaturePage(
         SUMMARY,
         "Made-up things.",
-        List.of(
-            new Finding(ProblemCode.INFO, Level.NOTICE, "", "second is new.", "", ""),
-            new Finding(
-                ProblemCode.JOB_OVERDUE,
-                Level.WARNING,
-                "1 late",
-                "first is late.",
-                "Others wait.",
-                "Move it.")),
+        Stream.concat(
+                findings.stream(),
+                Stream.of(
+                    new Finding(ProblemCode.INFO, Level.NOTICE, "", "second is new.", "", ""),
+                    new Finding(
+                        ProblemCode.JOB_OVERDUE,
+                        Level.WARNING,
+                        "1 late",
+                        "first is late.",
+                        "Others wait.",
+                        "Move it.")))
+            .toList(),
         List.of(new Tile("Loads", "" + loads.incrementAndGet(), "of this page")),
         ofItem ? List.of(table, numbers()) : List.of(table),
         Optional.of(item).filter(it -> ofItem));
@@ -106,8 +131,8 @@ final class ExampleFeature implements Feature {
 
   private static List<Table.Action> actions(String name) {
     return List.of(
-        new Table.Action("Move to", "b", false, Map.of("move", name)),
-        new Table.Action("Remove", name, true, Map.of("remove", name)));
+        new Table.Action("Move to", "b", Map.of("move", name)),
+        new Table.Action("Remove", name, Map.of("remove", name)).losing(name + " is lost."));
   }
 
   @Override

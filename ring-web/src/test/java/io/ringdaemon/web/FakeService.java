@@ -72,6 +72,7 @@ public final class FakeService implements Service {
   /** For rings that are put from now on. */
   public List<Finding> ringProblems = List.of();
 
+  public final Map<String, Instant> maintenance = new LinkedHashMap<>();
   public boolean loading;
   public Optional<String> clusterTrouble = Optional.empty();
   public String secondDaemon = "";
@@ -207,7 +208,8 @@ public final class FakeService implements Service {
         Views.NOW,
         secondDaemon,
         alerts.stream().map(FakeService::alert).toList(),
-        notReady);
+        notReady,
+        Optional.of("has just started").filter(any -> loading));
   }
 
   @Override
@@ -218,7 +220,18 @@ public final class FakeService implements Service {
         List.copyOf(partitionRings.values()),
         members,
         new Snapshot.Summaries(
-            () -> features.stream().flatMap(feature -> feature.summary().stream()).toList()));
+            () -> features.stream().flatMap(feature -> feature.summary().stream()).toList()),
+        new HostPlans() {
+          @Override
+          public Map<String, Instant> maintenance() {
+            return Map.copyOf(maintenance);
+          }
+        });
+  }
+
+  @Override
+  public CompletionStage<Boolean> endMaintenance(String host) {
+    return CompletableFuture.completedFuture(maintenance.remove(host) != null);
   }
 
   /** Puts a partition ring in, whose owners are instances of {@code instances}. */

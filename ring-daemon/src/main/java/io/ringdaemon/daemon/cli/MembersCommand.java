@@ -35,12 +35,13 @@ public final class MembersCommand extends ListCommand {
             "ROUND TRIP",
             "THROUGH");
     for (JsonNode member : body.path("members")) {
+      String lastContact = Table.field(member, "lastContactAt"); // 1970: there was none
       table.row(
           Table.field(member, "name"),
           Table.field(member, "status"),
           Table.field(member, "zone"),
           Table.field(member, "address"),
-          Ages.NOW.of(Table.field(member, "lastContactAt")),
+          lastContact.startsWith("1970-") ? "" : Ages.NOW.of(lastContact),
           Table.field(member, "protocolLevel"),
           Table.field(member, "committedAt").replaceFirst("T.*", ""),
           member.hasNonNull("roundTripMillis")

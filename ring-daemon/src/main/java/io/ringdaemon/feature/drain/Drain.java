@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> confined to the loop, apart from the methods of {@link Feature}.
  */
-public final class Drain implements Feature {
+public final class Drain implements Feature, HostPlans.Source {
   private static final String PATH = "/api/v1/drain";
   private static final Duration DEFAULT_LENGTH = Duration.ofHours(1);
   private static final Duration MAX_LENGTH = Duration.ofDays(30);
@@ -150,7 +151,7 @@ public final class Drain implements Feature {
         });
   }
 
-  /** For one snapshot. Any thread. */
+  @Override
   public HostPlans plans() {
     return outlook(work::recent);
   }
@@ -229,30 +230,39 @@ public final class Drain implements Feature {
                     Lane.OPERATIONS,
                     () -> PeriodicTask.start(node.world(), CHECK, 0.1, () -> tick(it, now))));
     router
-        .get(PATH, request -> onLoop(request, () -> status(List.of(), Wait.NONE, now).now()))
-        .get(PATH + "/check", request -> onLoop(request, () -> check(now)))
+        .get(
+            PATH,
+            request ->
+                onLoop(request.clientHasGone(), () -> status(List.of(), Wait.NONE, now).now()))
+        .get(PATH + "/check", request -> onLoop(request.clientHasGone(), () -> check(now)))
         .on("PUT", PATH, request -> begin(request, now))
-        .on("DELETE", PATH, request -> inTurn(request, () -> undo(request, now)))
+        .on("DELETE", PATH, request -> inTurn(request.clientHasGone(), () -> undo(request, now)))
         .on(
             "DELETE",
             "/api/v1/maintenance/{node}",
-            request -> inTurn(request, () -> endMaintenance(request.pathParam("node"))));
+            request ->
+                endMaintenance(request.pathParam("node"), request.clientHasGone())
+                    .thenApply(
+                        had ->
+                            had
+                                ? Response.empty(204)
+                                : Response.problem(404, "That host isn't in maintenance.")));
   }
 
-  private CompletionStage<Response> onLoop(
-      Request request, Supplier<CompletionStage<Response>> task) {
-    return node.work().submit(Ticket.of(Lane.OPERATIONS), request.clientHasGone(), task);
+  private <T> CompletionStage<T> onLoop(
+      BooleanSupplier clientHasGone, Supplier<CompletionStage<T>> task) {
+    return node.work().submit(Ticket.of(Lane.OPERATIONS), clientHasGone, task);
   }
 
   /**
    * After the changes before it, so that an undo doesn't overtake the drain that it is meant for.
    */
-  private CompletionStage<Response> inTurn(
-      Request request, Supplier<CompletionStage<Response>> change) {
+  private <T> CompletionStage<T> inTurn(
+      BooleanSupplier clientHasGone, Supplier<CompletionStage<T>> change) {
     return onLoop(
-        request,
+        clientHasGone,
         () -> {
-          CompletableFuture<Response> next =
+          CompletableFuture<T> next =
               lastChange.handle((done, failed) -> "").thenCompose(any -> change.get());
           lastChange = next;
           return next.copy();
@@ -293,7 +303,7 @@ public final class Drain implements Feature {
 
   private CompletionStage<Response> begin(Request request, Supplier<Snapshot> now) {
     if (!isSafe(request)) {
-      return inTurn(request, () -> drain(/* isSafe= */ false, now));
+      return inTurn(request.clientHasGone(), () -> drain(/* isSafe= */ false, now));
     }
     Duration length =
         request
@@ -315,7 +325,7 @@ public final class Drain implements Feature {
                         409,
                         "A safe drain needs gossip between the daemons, and a ring that elects a leader. With etcd or Consul, set memberlist.join_through_store."));
     return inTurn(
-        request,
+        request.clientHasGone(),
         () ->
             safe.refusal(now.get())
                 .map(why -> Response.problem(409, why).now())
@@ -355,17 +365,18 @@ public final class Drain implements Feature {
         .thenCompose(any -> setAndSave(next, now));
   }
 
-  private CompletionStage<Response> endMaintenance(String host) {
+  @Override
+  public CompletionStage<Boolean> endMaintenance(String host, BooleanSupplier clientHasGone) {
+    return inTurn(clientHasGone, () -> endMaintenance(host));
+  }
+
+  private CompletionStage<Boolean> endMaintenance(String host) {
     Absences known = absences();
     return cluster
         .filter(
             any -> known.in(State.GRANTED).containsKey(host) || known.returning().containsKey(host))
-        .map(
-            it ->
-                it.maintenance
-                    .write(host, State.ENDED, Duration.ZERO)
-                    .thenApply(done -> Response.empty(204)))
-        .orElseGet(() -> Response.problem(404, "That host isn't in maintenance.").now());
+        .map(it -> it.maintenance.write(host, State.ENDED, Duration.ZERO).thenApply(done -> true))
+        .orElse(CompletableFuture.completedFuture(false));
   }
 
   private void tick(InCluster parts, Supplier<Snapshot> now) {

@@ -215,9 +215,17 @@ final class Outlook implements HostPlans {
       if (host.up() && report != null) {
         Impact impact = Impact.of(cluster, Set.of(host.name())).and(report.ofStores());
         answers.put(host.name(), new Loss(impact.stopsAndLocks(), impact.unknown()));
+      } else if (host.up() && isAsked(host, now)) {
+        answers.put(host.name(), Loss.PENDING);
       }
     }
     return answers;
+  }
+
+  /** Other programs tell no start time. Without elections, nobody is asked. */
+  private static boolean isAsked(MemberStatus host, Snapshot now) {
+    return host.life().isAfter(Instant.EPOCH)
+        && now.rings().stream().anyMatch(RingStatus::needsLeader);
   }
 
   @Override

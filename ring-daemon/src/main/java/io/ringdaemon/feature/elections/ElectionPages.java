@@ -12,10 +12,10 @@ import io.ringdaemon.web.Card;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
-import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Router;
 import io.ringdaemon.web.page.FeaturePage;
+import io.ringdaemon.web.page.FeatureRoutes;
 import io.ringdaemon.web.page.Table;
 import io.ringdaemon.web.page.Timeline;
 import java.util.ArrayList;
@@ -77,10 +77,11 @@ final class ElectionPages {
   void routes(Router router, DaemonState state) {
     router.get(
         "/elections",
-        HttpHandler.now(
+        FeatureRoutes.of(
+            state,
             request ->
                 (request.query().has("election") ? one(request) : all(request.mayChange()))
-                    .render(state, request)));
+                    .outdated(source.shown().flatMap(PoolRing::whyOutdated))));
   }
 
   private PoolRing ring() {
@@ -89,6 +90,10 @@ final class ElectionPages {
 
   private Terms terms(ApplicationElection election) {
     return Terms.of(ring(), election.view());
+  }
+
+  private Optional<Term> lastTerm(ApplicationElection election) {
+    return terms(election).last(PoolKind.LEAD);
   }
 
   private Card card(List<ApplicationElection> all) {
@@ -149,11 +154,18 @@ final class ElectionPages {
                         .orElse(""))
             .text(
                 "Former leader",
-                it -> terms(it).last(PoolKind.LEAD).map(Term::worker).orElse(""),
-                it -> terms(it).last(PoolKind.LEAD).map(term -> term.cause().word()).orElse(""))
+                it ->
+                    Terms.silentWorker(it.lead())
+                        .map(PoolWorker::getId)
+                        .or(() -> lastTerm(it).map(Term::worker))
+                        .orElse(""),
+                it ->
+                    Terms.silentWorker(it.lead())
+                        .map(any -> Terms.SILENT)
+                        .or(() -> lastTerm(it).map(term -> term.cause().word()))
+                        .orElse(""))
             .number("Candidates", it -> it.candidates().size())
-            .warnIf(it -> it.problem().isPresent())
-            .searchAlso(ElectionPages::leader);
+            .warnIf(it -> it.problem().isPresent());
     Feature.Summary summary = summary(all);
     return new FeaturePage(
         summary,
@@ -179,11 +191,7 @@ final class ElectionPages {
         .text("Candidate", it -> it.worker.getId(), it -> it.worker.getAddress())
         .status("Status", Candidate::level, Candidate::status, Candidate::obstacle)
         .text("Host", it -> it.worker.getNode())
-        .text("Instance", it -> it.worker.getInstance())
-        .searchAlso(
-            it ->
-                String.join(
-                    "\n", it.election.name(), it.worker.getNode(), it.worker.getInstance()));
+        .text("Instance", it -> it.worker.getInstance());
   }
 
   private FeaturePage one(Request request) {

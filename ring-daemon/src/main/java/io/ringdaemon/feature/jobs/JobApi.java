@@ -28,7 +28,6 @@ import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
-import io.ringdaemon.web.page.FeaturePage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -392,19 +391,17 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, Supplier<Stri
         JobRequest.newBuilder().setVerb(verb).setName(name).setActor(request.actor()), EDIT_WAIT);
   }
 
-  CompletionStage<Response> fromPage(Request request) {
+  /** Completes with what the page says afterwards. */
+  CompletionStage<String> fromPage(Request request) {
     Verb verb =
         Map.of("pause", Verb.PAUSE, "resume", Verb.RESUME, "remove", Verb.REMOVE)
             .get(request.form().text("action"));
     if (verb == null) {
       throw HttpProblem.invalidParameter("action", "Use pause, resume or remove.");
     }
-    return change(request, request.form().text("job"), verb)
-        .thenApply(
-            done ->
-                verb == Verb.REMOVE
-                    ? Response.empty(302).with("Location", "jobs")
-                    : FeaturePage.again());
+    String job = request.form().text("job");
+    return change(request, job, verb)
+        .thenApply(done -> "The job %s was %sd.".formatted(job, request.form().text("action")));
   }
 
   private static JobRequest.Builder of(Request request, Verb verb) {

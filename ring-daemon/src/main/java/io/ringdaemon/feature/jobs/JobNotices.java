@@ -5,6 +5,7 @@ import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.SharedNames;
 import io.ringdaemon.web.health.Wording;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -47,7 +48,8 @@ final class JobNotices {
   private static Finding paused(JobView job) {
     return Finding.notice(
         ProblemCode.PAUSED,
-        "The job %s was paused%s.".formatted(job.name(), job.pause().orElseThrow().text()),
+        "The job %s was paused%s."
+            .formatted(job.name(), job.pause().orElseThrow().text(Instant.ofEpochMilli(job.now()))),
         "It doesn't run, and never becomes overdue.",
         "To end that: ring-daemon jobs %s --resume".formatted(job.name()));
   }

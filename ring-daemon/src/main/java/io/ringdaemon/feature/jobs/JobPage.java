@@ -101,7 +101,7 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
     return new FeaturePage(
         summary,
         job.isService() ? "A service on one host." : "A cron job, " + schedule(job) + ".",
-        List.of(verdict()),
+        findings(),
         tiles(),
         List.of(history),
         Optional.of(
@@ -112,6 +112,16 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
                 actions(job),
                 output.stream().toList(),
                 timeline)));
+  }
+
+  /** The job's problems, as the list of jobs has them, if they are graver than its status. */
+  private List<Finding> findings() {
+    Finding verdict = verdict();
+    return Stream.concat(
+            JobProblems.ofJobs(List.of(job)).stream()
+                .filter(it -> it.level().compareTo(verdict.level()) > 0),
+            Stream.of(verdict))
+        .toList();
   }
 
   private Finding verdict() {
@@ -126,8 +136,8 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
     String action =
         switch (job.status()) {
           case PAUSED ->
-              "It was paused%s. No run begins until it is resumed."
-                  .formatted(job.pause().orElseThrow().text());
+              "It was paused%s. Until it is resumed, only \"ring-daemon job --now\" runs it."
+                  .formatted(job.pause().orElseThrow().text(now()));
           case OVERDUE -> "No host has begun it in time. Check cron and the units on the hosts.";
           case CONFLICT, OVERLAPPED, SKIPPED ->
               job.status().reason(job.job(), job.now()).orElse("");
@@ -153,7 +163,7 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
             "epoch " + last.getEpoch()),
         job.nextDue().isPresent()
             ? new Tile("Next due", untilNext(job), utc(job.nextDue().getAsLong()))
-            : new Tile("Began", when(last.getBegan()).age() + " ago", when(last.getBegan()).utc()),
+            : new Tile("Began", when(last.getBegan()).relative(), when(last.getBegan()).utc()),
         new Tile(
             "Failed runs",
             failed + " of " + all.size(),
@@ -234,8 +244,7 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
     if (job.nextDue().isEmpty()) {
       return "";
     }
-    Duration left = Duration.ofMillis(job.nextDue().getAsLong() - job.now());
-    return left.isNegative() ? Wording.age(left.negated()) + " ago" : "in " + Wording.age(left);
+    return When.relative(Duration.ofMillis(job.now() - job.nextDue().getAsLong()));
   }
 
   static Address address(JobView job) {
@@ -259,16 +268,20 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
   }
 
   static List<Table.Action> actions(JobView job) {
-    Stream<String> verbs =
-        job.job().getPaused() ? Stream.of("Resume", "Remove") : Stream.of("Pause");
-    return verbs
-        .map(
-            verb ->
-                new Table.Action(
-                    verb,
-                    job.name(),
-                    verb.equals("Remove"),
-                    Map.of("job", job.name(), "action", verb.toLowerCase(Locale.ROOT))))
-        .toList();
+    if (!job.job().getPaused()) {
+      return List.of(action("Pause", job));
+    }
+    return List.of(
+        action("Resume", job),
+        action("Remove", job)
+            .losing(
+                "This deletes the history of %s, with %s."
+                    .formatted(job.name(), Wording.count(job.job().getRunsCount(), "run", "runs")),
+                "It also ends the pause. If a host still asks for the job, it runs again."));
+  }
+
+  private static Table.Action action(String verb, JobView job) {
+    return new Table.Action(
+        verb, job.name(), Map.of("job", job.name(), "action", verb.toLowerCase(Locale.ROOT)));
   }
 }

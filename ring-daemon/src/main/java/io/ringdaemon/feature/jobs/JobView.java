@@ -7,6 +7,7 @@ import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobSkip;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
+import io.ringdaemon.web.health.When;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -29,8 +30,8 @@ record JobView(Job job, JobRing ring, long now, boolean unconfirmed) {
   /** When a job was paused, and by whom. 0 and empty if that wasn't stored. */
   record Pause(long at, String by) {
     /** Completes "The job was paused". */
-    String text() {
-      return (at == 0 ? "" : " at " + Instant.ofEpochSecond(at / 1_000))
+    String text(Instant now) {
+      return (at == 0 ? "" : " at " + When.at(Instant.ofEpochMilli(at), now))
           + (by.isEmpty() ? "" : " by " + Printable.text(by));
     }
   }

@@ -23,6 +23,7 @@ import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
 import io.ringdaemon.web.page.FeaturePage;
+import io.ringdaemon.web.page.FeatureRoutes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -131,13 +132,12 @@ public final class Jobs implements Feature, SnapshotSource {
   @Override
   public void routes(Router router, DaemonState state) {
     String job = "/api/v1/jobs/{job}";
+    var page =
+        new FeatureRoutes(
+            state, request -> page(request).thenApply(it -> it.outdated(rings.whyOutdated())));
     router
-        .get(
-            "/jobs",
-            request ->
-                page(request)
-                    .thenApply(page -> page.outdated(rings.whyOutdated()).render(state, request)))
-        .post("/jobs", api::fromPage)
+        .get("/jobs", page)
+        .post("/jobs", page.form(api::fromPage))
         .get("/api/v1/jobs", HttpHandler.now(api::list))
         .post(
             "/api/v1/job-table/fold",

@@ -3,12 +3,14 @@ package io.ringdaemon.feature.jobs;
 import io.ringdaemon.job.JobStatus;
 import io.ringdaemon.web.Card;
 import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.page.FeaturePage;
 import io.ringdaemon.web.page.Table;
 import io.ringdaemon.web.page.Tile;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -33,9 +35,18 @@ final class JobsPage {
     return new FeaturePage(
         summary,
         "Cron jobs and services that run on one host at a time.",
-        FeaturePage.problemsOr(summary, well(jobs)),
+        findings(summary, jobs),
         jobs.isEmpty() ? List.of() : tiles(jobs, now),
         List.of(all));
+  }
+
+  /** A pause leaves the headline as it is, so that the buttons stay in their places. */
+  private static List<Finding> findings(Feature.Summary summary, List<JobView> jobs) {
+    List<Finding> findings = new ArrayList<>(summary.problems());
+    if (findings.stream().noneMatch(Finding::needsAttention)) {
+      findings.add(Finding.banner(Finding.Level.WELL, "", well(jobs), "", ""));
+    }
+    return findings;
   }
 
   static Card card(List<JobView> jobs) {
@@ -86,7 +97,7 @@ final class JobsPage {
             "Paused", Wording.number(count(jobs, it -> it.job().getPaused())), "until resumed"),
         new Tile(
             "Latest run began",
-            When.of(Instant.ofEpochMilli(latest.last().getBegan()), now).age() + " ago",
+            When.of(Instant.ofEpochMilli(latest.last().getBegan()), now).relative(),
             latest.name() + " on " + Wording.shown(latest.last().getNode())));
   }
 

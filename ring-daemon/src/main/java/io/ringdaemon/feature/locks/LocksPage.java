@@ -9,10 +9,10 @@ import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
-import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.page.FeaturePage;
 import io.ringdaemon.web.page.PageRoutes;
 import io.ringdaemon.web.page.Table;
@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Shows who holds which lock and the sessions behind them, and destroys sessions. */
 record LocksPage(DaemonState state, LockService locks) {
@@ -36,14 +37,15 @@ record LocksPage(DaemonState state, LockService locks) {
     }
   }
 
-  Response show(Feature.Summary summary, Request request) {
+  FeaturePage show(Feature.Summary summary) {
     LockTable table = locks.view().table();
+    Instant now = state.snapshot().node().now();
     List<Lock> acquired = new ArrayList<>();
     List<Client> clients = new ArrayList<>();
-    Map<String, Integer> held = new HashMap<>(); // number of keys by session
+    Map<String, List<String>> held = new HashMap<>(); // keys by session
     for (LockEntry entry : table.entries()) {
       if (entry.content() instanceof LockedKey key && key.lockIndex() > 0) {
-        held.merge(key.session(), 1, Integer::sum);
+        held.computeIfAbsent(key.session(), any -> new ArrayList<>()).add(entry.name());
         acquired.add(new Lock(entry.name(), key, table.session(key.session())));
       } else if (entry.content() instanceof Session session) {
         clients.add(new Client(entry.name(), session));
@@ -52,7 +54,9 @@ record LocksPage(DaemonState state, LockService locks) {
     String subject =
         "Consul clients hold these locks. The leader of ring %s grants them. %s"
             .formatted(locks.ring(), guarantee());
-    List<Table<?>> tables = List.of(keys(acquired), sessions(clients, held));
+    List<Table<?>> tables =
+        List.of(
+            keys(acquired, now), sessions(clients, it -> held.getOrDefault(it.id, List.of()), now));
     long taken = acquired.stream().filter(it -> it.holder.isPresent()).count();
     long waiting = acquired.stream().mapToLong(it -> locks.waiting(it.name)).sum();
     List<Tile> tiles =
@@ -66,8 +70,7 @@ record LocksPage(DaemonState state, LockService locks) {
             new Tile("Ring", locks.ring(), locks.strength()));
     String well =
         taken == 0 ? "No lock is held." : Wording.count(taken, "lock is", "locks are") + " held.";
-    return new FeaturePage(summary, subject, FeaturePage.problemsOr(summary, well), tiles, tables)
-        .render(state, request);
+    return new FeaturePage(summary, subject, FeaturePage.problemsOr(summary, well), tiles, tables);
   }
 
   private String guarantee() {
@@ -85,38 +88,64 @@ record LocksPage(DaemonState state, LockService locks) {
         : "During a network partition, each side can grant the same lock.";
   }
 
-  private Table<Lock> keys(List<Lock> acquired) {
+  private Table<Lock> keys(List<Lock> acquired, Instant now) {
     return new Table<>("Keys", "No client has acquired a key.", acquired)
         .text("Key", Lock::name)
         .status(
             "Status",
             it -> it.holder.isPresent() ? Finding.Level.WELL : Finding.Level.NOTICE,
-            it -> it.holder.isPresent() ? "held" : "released",
-            it -> "")
+            it ->
+                it.holder.isPresent()
+                    ? "held"
+                    : delay(it, now).isEmpty() ? "released" : "lock-delay",
+            it -> delay(it, now))
         .text(
-            "Holder",
+            "Session",
+            it ->
+                it.holder.map(session -> new Client(it.key.session(), session).label()).orElse(""),
             it ->
                 it.holder
-                    .map(Session::name)
-                    .filter(name -> !name.isEmpty())
-                    .orElse(it.key.session()))
+                    .filter(session -> !session.name().isEmpty())
+                    .map(any -> it.key.session())
+                    .orElse(""))
         .text("Node", it -> it.holder.map(Session::node).orElse(""))
         .number("Times acquired", it -> it.key.lockIndex())
         .number("Waiting here", it -> locks.waiting(it.name));
   }
 
-  private Table<Client> sessions(List<Client> clients, Map<String, Integer> held) {
-    Instant now = state.snapshot().node().now();
+  /** Empty unless a lock-delay keeps the key from being acquired. */
+  private static String delay(Lock lock, Instant now) {
+    Instant end = Instant.ofEpochMilli(lock.key.delayedUntil());
+    return lock.holder.isEmpty() && end.isAfter(now) ? "free " + When.of(end, now).relative() : "";
+  }
+
+  private Table<Client> sessions(
+      List<Client> clients, Function<Client, List<String>> keys, Instant now) {
     return new Table<>("Sessions", "No sessions.", clients)
-        .text("Session", Client::label)
+        .text("Session", Client::label, it -> it.session.name().isEmpty() ? "" : it.id)
         .text("Node", it -> it.session.node())
+        .text(
+            "Keys",
+            it -> Wording.names(keys.apply(it)),
+            it -> it.session.deletes() ? "deleted at its end" : "")
         .time("Created", now, it -> Instant.ofEpochMilli(it.session.createIndex() / 1_000))
         .text("TTL", it -> unlessZero(it.session.ttl()))
-        .text("Time left", it -> unlessZero(locks.timeLeft(it.id)))
-        .number("Keys", it -> held.getOrDefault(it.id, 0))
-        .text("At its end", it -> it.session.deletes() ? "deletes its keys" : "releases its keys")
-        .actions(
-            it -> List.of(new Table.Action("Destroy", it.label(), true, Map.of("session", it.id))));
+        .text("Time left", it -> unlessZero(locks.timeLeft(it.id)), it -> "up to twice the TTL")
+        .searchAlso(it -> String.join("\n", keys.apply(it)))
+        .actions(it -> List.of(destruction(it, keys.apply(it))));
+  }
+
+  private static Table.Action destruction(Client client, List<String> keys) {
+    String loss =
+        keys.isEmpty()
+            ? "It holds no key now."
+            : "This %s %s."
+                .formatted(client.session.deletes() ? "deletes" : "releases", Wording.names(keys));
+    return new Table.Action("Destroy", client.label(), Map.of("session", client.id))
+        .losing(
+            loss,
+            "The session %s was created on %s.".formatted(client.id, client.session.node()),
+            "Its client isn't stopped. It may still work when another one gets its lock.");
   }
 
   private static String unlessZero(Duration time) {
@@ -124,7 +153,7 @@ record LocksPage(DaemonState state, LockService locks) {
   }
 
   /** Destroys the session {@code session} of a form; its locks are free after their lock-delay. */
-  CompletionStage<Response> destroy(Request request) {
+  CompletionStage<String> destroy(Request request) {
     String session = request.form().text("session");
     if (locks.view().table().session(session).isEmpty()) {
       throw HttpProblem.notFound("There is no session " + session + ".");
@@ -135,6 +164,6 @@ record LocksPage(DaemonState state, LockService locks) {
             request.actor() + " on the locks page",
             request.clientHasGone())
         .thenApply(PageRoutes::done)
-        .thenApply(done -> FeaturePage.again());
+        .thenApply(done -> "The session " + session + " was destroyed.");
   }
 }

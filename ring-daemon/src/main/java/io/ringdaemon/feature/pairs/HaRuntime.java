@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -43,6 +44,9 @@ final class HaRuntime implements PairSource {
 
   /** More changes at once are logged as one. */
   private static final int LOGGED_CHANGES = 10;
+
+  /** How long a page waits for the other daemons. */
+  private static final Duration REFRESH_WAIT = Duration.ofMillis(150);
 
   /** Prometheus keeps idle connections for 5 minutes. */
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(6);
@@ -205,6 +209,17 @@ final class HaRuntime implements PairSource {
         PairsPage.problems(elections.trouble(), proxy.problem(), world.now());
     return Optional.of(
         Stream.of(ofDelivery, proxy.collisions(), ofConfiguration).flatMap(List::stream).toList());
+  }
+
+  @Override
+  public CompletionStage<Boolean> refresh() {
+    return onLoop(
+            () -> {
+              CompletableFuture<Boolean> known = elections.refresh().toCompletableFuture().copy();
+              world.loop().after(REFRESH_WAIT, () -> known.complete(false));
+              return known;
+            })
+        .handleAsync((known, overloaded) -> overloaded == null && known, executor);
   }
 
   @Override

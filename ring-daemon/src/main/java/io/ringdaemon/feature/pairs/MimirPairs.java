@@ -45,6 +45,7 @@ final class MimirPairs {
         Instant.ofEpochMilli(desc.electedAt()),
         desc.electedChanges(),
         Duration.between(Instant.ofEpochMilli(desc.receivedAt()), now),
+        false,
         "",
         Duration.ZERO,
         0);

@@ -21,6 +21,14 @@ interface PairSource {
   }
 
   /**
+   * Asks the other daemons which samples they have seen. Completes soon, with whether {@link
+   * #status} then knows that.
+   */
+  default CompletionStage<Boolean> refresh() {
+    return CompletableFuture.completedFuture(true);
+  }
+
+  /**
    * Elects a replica, or forgets the cluster if it is empty. Completes with whether the cluster
    * exists.
    */

@@ -21,8 +21,8 @@ import io.ringdaemon.internal.Heap;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
-import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.Router;
+import io.ringdaemon.web.page.FeatureRoutes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -145,8 +145,16 @@ public final class Pairs implements Feature {
 
   @Override
   public void routes(Router router, DaemonState state) {
-    PairsPage page = new PairsPage(state, source);
-    router.get("/ha", HttpHandler.now(page::show)).post("/ha", page::change);
+    PairsPage content = new PairsPage(source);
+    var page = new FeatureRoutes(state, request -> source.refresh().thenApply(content::show));
+    router
+        .get(
+            "/ha",
+            request ->
+                request.accepts("application/json")
+                    ? source.refresh().thenApply(any -> HaApi.clusters(content.status()))
+                    : page.handle(request))
+        .post("/ha", page.form(content::change));
   }
 
   @Override

@@ -133,7 +133,6 @@ final class PoolPage {
             .text("Host", PoolWorker::getNode)
             .number("Items", pool::count)
             .warnIf(it -> level(it) == Level.WARNING)
-            .searchAlso(PoolWorker::getNode)
             .pagesOf(WORKER_ROWS);
     PlacementView placement = pool.placement();
     if (placement.hasZones()) {
@@ -186,7 +185,6 @@ final class PoolPage {
     return new Table<>("Events", "None is known.", pool.events())
         .time("When", terms.now(), PoolEvent::at)
         .link("Event", PoolEvent::text, any -> "", links::event)
-        .searchAlso(PoolEvent::text)
         .pagesOf(EVENT_ROWS);
   }
 
@@ -212,24 +210,12 @@ final class PoolPage {
                 it -> workerHref(formerId(it)))
             .number("Restarts", ItemView::restarts)
             .warnIf(it -> it.status().level() == Level.WARNING)
-            .searchAlso(this::keywords);
+            .searchAlso(it -> terms.last(it.name()).map(Term::host).orElse(""));
     PlacementView placement = pool.placement();
     if (placement.hasWeights()) {
       table.figure("Weight", it -> placement.weight(it.name()).map(PoolPage::weight).orElse(""));
     }
     return placement.hasZones() ? table.text("Zone", it -> placement.zone(it.name())) : table;
-  }
-
-  /** A worker in the pool is found with its present items, and one that is gone with its last. */
-  private String keywords(ItemView item) {
-    return String.join(
-        "\n",
-        item.worker().map(it -> it.getId() + "\n" + it.getNode()).orElse(""),
-        terms
-            .last(item.name())
-            .filter(term -> pool.pool().worker(term.worker()).isEmpty())
-            .map(term -> term.worker() + "\n" + term.host())
-            .orElse(""));
   }
 
   private static String workerId(ItemView item) {

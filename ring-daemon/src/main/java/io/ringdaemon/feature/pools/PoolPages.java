@@ -9,10 +9,10 @@ import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.health.Wording;
-import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Router;
 import io.ringdaemon.web.page.FeaturePage;
+import io.ringdaemon.web.page.FeatureRoutes;
 import io.ringdaemon.web.page.Table;
 import java.util.List;
 import java.util.Optional;
@@ -48,21 +48,14 @@ final class PoolPages {
 
   void routes(Router router, DaemonState state) {
     router
-        .get(
-            "/pools",
-            HttpHandler.now(request -> all().outdated(whyOutdated()).render(state, request)))
+        .get("/pools", FeatureRoutes.of(state, request -> all().outdated(whyOutdated())))
         .get(
             "/pools/{pool}",
-            HttpHandler.now(
-                request -> one(request).outdated(whyOutdated()).render(state, request)));
+            FeatureRoutes.of(state, request -> one(request).outdated(whyOutdated())));
   }
 
-  /** Empty if the problems of the pools name the missing leader already. */
   private Optional<String> whyOutdated() {
-    return source
-        .shown()
-        .filter(ring -> ring.hasLeader() || ring.pools().isEmpty())
-        .flatMap(PoolRing::whyOutdated);
+    return source.shown().flatMap(PoolRing::whyOutdated);
   }
 
   private FeaturePage one(Request request) {

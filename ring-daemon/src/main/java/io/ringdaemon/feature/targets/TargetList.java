@@ -136,6 +136,11 @@ final class TargetList {
     return sources.content(utf8Names).problems();
   }
 
+  /** Whether the sources are read, and the other servers are known. */
+  boolean isComplete() {
+    return joined && (sources.content(utf8Names).read() || !problems().isEmpty());
+  }
+
   int owned() {
     return shares().ownedBy(selfId).size();
   }

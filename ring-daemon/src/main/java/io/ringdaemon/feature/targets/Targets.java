@@ -8,24 +8,19 @@ import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.internal.Heap;
 import io.ringdaemon.member.RingMember;
-import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.Work;
 import io.ringdaemon.web.api.Gauges;
-import io.ringdaemon.web.health.Status;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
-import io.ringdaemon.web.page.FeaturePage;
-import io.ringdaemon.web.page.Table;
-import io.ringdaemon.web.page.Tile;
-import java.time.Instant;
+import io.ringdaemon.web.page.FeatureRoutes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +34,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
-import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 
 /** Tells the Prometheus server on this host which targets are its share. */
@@ -52,8 +45,6 @@ public final class Targets implements Feature {
   /** Servers that accept any label name: Prometheus from 3 on, and vmagent, which sends Go's. */
   private static final Pattern UTF8_AGENTS =
       Pattern.compile("Prometheus/([3-9]|\\d\\d)|Go-http-client/");
-
-  private record Row<T>(TargetList list, T item) {}
 
   private final List<TargetList> lists;
   private final Runnable stop;
@@ -164,7 +155,12 @@ public final class Targets implements Feature {
         .get("/api/v1/rings/{name}/targets/{list}", HttpHandler.now(this::share))
         .get(
             "/targets",
-            request -> page(state.snapshot().node().now()).render(state, request).now());
+            FeatureRoutes.of(
+                state,
+                request ->
+                    new TargetsPage(lists)
+                        .show(
+                            summary().orElseThrow(this::notFound), state.snapshot().node().now())));
   }
 
   private Response share(Request request) {
@@ -196,75 +192,6 @@ public final class Targets implements Feature {
             : "There is no such list. This daemon has "
                 + Wording.names(lists.stream().map(TargetList::path).toList())
                 + ".");
-  }
-
-  private FeaturePage page(Instant now) {
-    Summary summary = summary().orElseThrow(this::notFound);
-    List<Table<?>> tables =
-        List.of(
-            table("Shares", "The ring has no instances.", list -> list.shares().ring().instances())
-                .text("Server", it -> it.item.id())
-                .status(
-                    "Status",
-                    it -> isIdle(it) ? Finding.Level.ALARM : Status.of(it.item).level(),
-                    it -> isIdle(it) ? "not scraping" : Status.of(it.item).word(),
-                    it -> isIdle(it) ? "it doesn't ask for its share" : "")
-                .number("Targets", it -> it.list.shares().ownedBy(it.item.id()).size())
-                .warnIf(it -> isIdle(it) || !it.item.health().healthy()),
-            table("Not scraped", "Every target has a server.", TargetList::unscraped)
-                .text("Target", it -> it.item.address()),
-            table("Moves in the last hour", "No target has moved.", TargetList::moves)
-                .time("When", now, it -> it.item.at())
-                .text("From", it -> server(it.item.from()))
-                .text("To", it -> server(it.item.to()))
-                .number("Targets", it -> it.item.count()));
-    return new FeaturePage(
-        summary,
-        "Each scrape target belongs to one server. A server that stops asking for its share loses it to the others.",
-        FeaturePage.problemsOr(summary, "No target is known to be without a server."),
-        tiles(),
-        tables);
-  }
-
-  private List<Tile> tiles() {
-    int unscraped = sum(list -> list.unscraped().size());
-    return List.of(
-        new Tile(
-            "Targets",
-            Wording.number(sum(list -> list.shares().targets().size())),
-            "in " + Wording.count(lists.size(), "list", "lists")),
-        new Tile("This host's share", Wording.number(sum(TargetList::owned)), "targets"),
-        new Tile(
-            "Not scraped",
-            Wording.number(unscraped),
-            unscraped == 0 ? "as far as this node knows" : "no samples are collected",
-            unscraped == 0 ? "" : "alarm"),
-        new Tile(
-            "Moved",
-            Wording.number(sum(list -> list.moves().stream().mapToInt(Shares.Move::count).sum())),
-            "in the last hour"));
-  }
-
-  private int sum(ToIntFunction<TargetList> count) {
-    return lists.stream().mapToInt(count).sum();
-  }
-
-  private static boolean isIdle(Row<Instance> server) {
-    return server.list.isIdle(server.item);
-  }
-
-  private static String server(String id) {
-    return id.equals(Shares.NOBODY) ? "nobody" : id;
-  }
-
-  private <T> Table<Row<T>> table(String title, String empty, Function<TargetList, List<T>> items) {
-    return new Table<>(
-            title,
-            empty,
-            lists.stream()
-                .flatMap(list -> items.apply(list).stream().map(item -> new Row<>(list, item)))
-                .toList())
-        .text("List", it -> it.list.name);
   }
 
   @Override

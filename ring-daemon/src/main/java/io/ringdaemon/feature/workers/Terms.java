@@ -1,8 +1,10 @@
 package io.ringdaemon.feature.workers;
 
+import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.internal.Cause;
 import io.ringdaemon.pool.internal.PoolEvent;
 import io.ringdaemon.pool.internal.Term;
+import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.web.Card;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.health.When;
@@ -18,6 +20,9 @@ import java.util.function.UnaryOperator;
 
 /** What the pages of pools and elections say about who had an item, when, and why that ended. */
 public record Terms(PoolView pool, Instant now) {
+  /** Said of a worker that has stopped renewing its lease, until that has ended. */
+  public static final String SILENT = "silent";
+
   /** {@code ended} is empty for the present term. */
   private record Row(String worker, String host, long epoch, Optional<Term> ended) {}
 
@@ -28,6 +33,11 @@ public record Terms(PoolView pool, Instant now) {
   /** The last term of an item that has ended. */
   public Optional<Term> last(String item) {
     return pool.formerTerms(item).stream().findFirst();
+  }
+
+  /** The item's worker, if it is {@link #SILENT}. */
+  public static Optional<PoolWorker> silentWorker(PoolView.ItemView item) {
+    return item.worker().filter(worker -> !Pool.isResponsive(worker));
   }
 
   public static Level level(Term term) {
@@ -41,6 +51,11 @@ public record Terms(PoolView pool, Instant now) {
 
   /** Since when the item's worker has it, and how the term before ended. May be empty. */
   public String story(PoolView.ItemView item, String hadIt) {
+    Optional<PoolWorker> silent = silentWorker(item);
+    if (silent.isPresent()) {
+      return "%s %s last, and has stopped renewing its lease."
+          .formatted(who(silent.get().getId(), silent.get().getNode()), hadIt);
+    }
     String since =
         item.since()
             .filter(any -> item.status() == PoolView.Status.HELD)
@@ -64,6 +79,7 @@ public record Terms(PoolView pool, Instant now) {
 
   /** The present and former terms of an item. {@code href} gives the page of a worker. */
   public Table<?> table(PoolView.ItemView item, String worker, UnaryOperator<String> href) {
+    boolean isSilent = silentWorker(item).isPresent();
     List<Row> rows = new ArrayList<>();
     item.worker()
         .ifPresent(
@@ -76,11 +92,13 @@ public record Terms(PoolView pool, Instant now) {
         .link(worker, Row::worker, it -> "on " + it.host, it -> href.apply(it.worker))
         .status(
             "Outcome",
-            it -> it.ended.map(Terms::level).orElse(Level.WELL),
-            it -> it.ended.map(term -> term.cause().word()).orElse("ongoing"),
-            it -> it.ended.map(term -> term.cause().explanation()).orElse(""))
-        .text("Epoch", it -> Long.toString(it.epoch))
-        .searchAlso(it -> it.worker + "\n" + it.host);
+            it -> it.ended.map(Terms::level).orElse(isSilent ? Level.WARNING : Level.WELL),
+            it -> it.ended.map(term -> term.cause().word()).orElse(isSilent ? SILENT : "ongoing"),
+            it ->
+                it.ended
+                    .map(term -> term.cause().explanation())
+                    .orElse(isSilent ? "its lease runs out" : ""))
+        .text("Epoch", it -> Long.toString(it.epoch));
   }
 
   /** Empty unless the item is failing. */

@@ -130,6 +130,7 @@ final class OpenApiTest {
             it ->
                 !(it instanceof HostChanges
                     || it instanceof Targets
+                    || it.getClass().getSimpleName().equals("VotedLocks") // locks have Consul's API
                     || it.getClass().getEnclosingClass() == EtcdClusters.class))
         .forEach(service::with);
     return service;

@@ -75,7 +75,14 @@ class JobPageTest {
     site.postJson("/api/v1/jobs/ring/begin?every=1d", "");
     assertThat(site.page(PAGE).body()).contains("ring is paused.", "Skipped", "Resume");
 
-    assertThat(site.form(PAGE, "job", "ring", "action", "remove").headers()).containsValue("jobs");
+    assertThat(site.page(PAGE + "&ask=remove+ring").body())
+        .contains("This deletes the history of ring");
+    String next =
+        site.form(PAGE, "job", "ring", "action", "remove", "from", "page")
+            .headers()
+            .get("Location");
+    assertThat(site.page("/jobs" + site.page("/jobs" + next).headers().get("Location")).body())
+        .contains("The job ring was removed.");
     assertThat(site.page(PAGE).status()).isEqualTo(404);
   }
 }

@@ -31,15 +31,22 @@ class LocksPageTest {
         .isEqualTo("true");
 
     assertThat(site.page("/locks").body())
-        .contains("job/leader", "&lt;b&gt;worker", "value=\"" + session + "\"", "aria-current")
-        .contains("1 lock is held.");
+        .contains("job/leader", "&lt;b&gt;worker", "aria-current", "1 lock is held.");
+    assertThat(site.page("/locks?q=" + session).body())
+        .containsSubsequence("id=\"keys\"", "job/leader", "id=\"sessions\"");
+    assertThat(site.page("/locks?q=job/leader").body())
+        .containsSubsequence("id=\"sessions\"", session);
+    assertThat(site.page("/locks?ask=" + session).body())
+        .contains("This releases job/leader.", "value=\"" + session + "\"");
     locks.silentNode = Optional.of("ring-3");
     TextResponse unanswered = site.form("/locks", "session", session);
     assertThat(unanswered.status()).isEqualTo(504);
     assertThat(unanswered.body()).contains("may or may not be made");
     locks.silentNode = Optional.empty();
     assertThat(site.form("/locks", "session", session).status()).isEqualTo(302);
-    assertThat(site.page("/locks").body()).contains("job/leader").doesNotContain(session);
+    assertThat(site.page("/locks").body())
+        .contains("job/leader", "Lock-delay")
+        .doesNotContain(session);
     assertThat(site.form("/locks", "session", session).status()).isEqualTo(404);
   }
 

@@ -50,6 +50,7 @@ public final class FakePairs implements PairSource {
         Views.NOW.minus(Duration.ofDays(1)),
         2,
         lastSeen,
+        false,
         standby,
         Duration.ofSeconds(4),
         7_000);

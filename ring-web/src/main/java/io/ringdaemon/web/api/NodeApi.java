@@ -4,6 +4,7 @@ import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.Service;
 import io.ringdaemon.web.Snapshot;
+import io.ringdaemon.web.health.ExpectedHosts;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
@@ -91,8 +93,13 @@ final class NodeApi {
   }
 
   Response members(Request request) {
+    Snapshot now = service.snapshot();
+    // The API has no status for a host that is neither heard nor down.
+    Stream<MemberStatus> down =
+        ExpectedHosts.missing(now).stream()
+            .filter(it -> !now.members().isEmpty() && it.state().equals("dead"));
     return Json.response(
-        200, new Members(service.snapshot().members().stream().map(Member::of).toList()));
+        200, new Members(Stream.concat(now.members().stream(), down).map(Member::of).toList()));
   }
 
   Response otherRings(Request request) {

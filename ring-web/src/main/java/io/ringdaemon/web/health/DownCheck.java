@@ -144,28 +144,27 @@ final class DownCheck extends RingCheck {
         : "It went down at " + when + ": " + Wording.sentence(first.health().detail()) + ".";
   }
 
-  private boolean lastLeaderIsDown() {
-    return status.predecessor().flatMap(before -> down(before.leaderId())).isPresent();
+  /** The former leader, if it is down, and wasn't replaced for another reason before. */
+  private Optional<Instance> lostLeader() {
+    return status
+        .predecessor()
+        .filter(before -> !before.ended())
+        .flatMap(
+            before ->
+                down(before.leaderId())
+                    .filter(one -> before.until().isAfter(one.health().since().minus(DETECTION))));
   }
 
   /** Instances that are cut off look as if they were down, and may have a leader. */
   private String partition() {
     boolean possible =
         status.leadership().filter(it -> it.strength().equals("advisory")).isPresent()
-            && (lastLeaderIsDown() || (down.size() > 1 && down.size() * 2 > size));
+            && (lostLeader().isPresent() || (down.size() > 1 && down.size() * 2 > size));
     return possible ? " If this is a network partition, there may be two leaders." : "";
   }
 
-  /** Names the leader if one that went down was replaced by it, and not long before. */
   private String newLeader() {
-    return status
-        .predecessor()
-        .filter(
-            before ->
-                down(before.leaderId())
-                    .map(one -> one.health().since().minus(DETECTION))
-                    .filter(before.until()::isAfter)
-                    .isPresent())
+    return lostLeader()
         .flatMap(replaced -> status.leaderId())
         .map(id -> " " + Wording.shown(id) + " took over as leader.")
         .orElse("");

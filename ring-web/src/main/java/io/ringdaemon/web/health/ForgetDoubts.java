@@ -5,6 +5,7 @@ import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.RingStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Why forgetting instances that are down won't help, or may harm. Pages then ask first. */
 public final class ForgetDoubts {
@@ -36,19 +37,29 @@ public final class ForgetDoubts {
           "Forgetting won't repair replicated reads and writes: they need %d healthy instances, and the ring has %d. If you use them, start another instance, or set a lower replication_factor."
               .formatted(needed, up));
     }
-    for (Instance one : down) {
-      if (status.voters().stream()
-          .anyMatch(
-              voter ->
-                  voter.node().isEmpty()
-                      ? voter.address().equals(one.address())
-                      : voter.node().equals(one.host()))) {
-        doubts.add(
-            "%s stays a voter, so forgetting won't bring back its vote. To replace it, follow docs/voters.md."
-                .formatted(Wording.shown(one.id())));
-      }
-    }
+    down.forEach(one -> vote(status, one).ifPresent(doubts::add));
     return doubts;
+  }
+
+  /** A voter that hasn't answered since this node started is only known by its address. */
+  private static Optional<String> vote(RingStatus status, Instance down) {
+    String advice =
+        "so forgetting won't bring back its vote. To replace it, follow docs/voters.md.";
+    String name = Wording.shown(down.id());
+    if (status.voters().stream()
+        .anyMatch(
+            it ->
+                !down.host().isEmpty()
+                    && RingStatus.hostOf(it, status.ring()).equals(down.host()))) {
+      return Optional.of(name + " stays a voter, " + advice);
+    }
+    return status.voters().stream()
+        .filter(it -> !down.host().isEmpty() && RingStatus.hostOf(it, status.ring()).isEmpty())
+        .findFirst()
+        .map(
+            it ->
+                "%s may be the voter at %s. It would stay one, %s"
+                    .formatted(name, Wording.shown(it.address()), advice));
   }
 
   /** Whether this node sees none of several others, so the cause is probably here. */

@@ -91,7 +91,9 @@ public record ProblemList(List<Part> parts) {
     parts.add(new Part(Source.MEMBERS, self, "", members.findings()));
     parts.add(
         new Part(Source.GOSSIP, self, "", gossip.flatMap(ProblemList::slow).stream().toList()));
-    return new ProblemList(List.copyOf(parts)).withFateOfWork(now);
+    return new ProblemList(List.copyOf(parts))
+        .withFateOfWork(now)
+        .map(new PlannedAbsence(now)::worded);
   }
 
   /** The first problem about each host that is down says what has become of that host's work. */
@@ -102,15 +104,17 @@ public record ProblemList(List<Part> parts) {
             it.code() == ProblemCode.HOST_DOWN && it.isWarning() && open.removeAll(it.hosts())
                 ? it.leadingWith(now.plans().fateOfWork(now, it.hosts()))
                 : it;
-    return open.isEmpty()
-        ? this
-        : new ProblemList(
-            parts.stream()
-                .map(
-                    it ->
-                        new Part(
-                            it.source, it.name, it.path, it.findings.stream().map(told).toList()))
-                .toList());
+    return map(told);
+  }
+
+  private ProblemList map(UnaryOperator<Finding> change) {
+    return new ProblemList(
+        parts.stream()
+            .map(
+                it ->
+                    new Part(
+                        it.source, it.name, it.path, it.findings.stream().map(change).toList()))
+            .toList());
   }
 
   public Stream<Problem> problems() {

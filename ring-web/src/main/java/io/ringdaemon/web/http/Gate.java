@@ -41,10 +41,6 @@ public final class Gate {
   /** Headers that contain just a token, for clients that don't send {@code Authorization}. */
   private static final List<String> TOKEN_HEADERS = List.of("X-Consul-Token");
 
-  private static final String UNKNOWN_PASSWORD =
-      "Unknown token. If this password is for a proxy, the proxy must not pass it on: see"
-          + " docs/security.md, \"Behind a reverse proxy\".";
-
   private static final int MAX_PENDING_REFUSALS = 1000;
   private static final long DELAY_MILLIS = 500;
   private static final int MAX_DELAY_FACTOR = 20;
@@ -244,7 +240,7 @@ public final class Gate {
           pendingRefusals.decrementAndGet();
           pendingByAddress.computeIfPresent(address, (key, count) -> count > 1 ? count - 1 : null);
           log.log(System.Logger.Level.DEBUG, "login refused reason={0}", reason);
-          throw challenge(kind == Credential.PASSWORD ? UNKNOWN_PASSWORD : "Unknown token.");
+          throw challenge("Unknown token.");
         },
         timers.after(Duration.ofMillis(delay)));
   }

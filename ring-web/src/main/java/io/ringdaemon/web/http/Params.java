@@ -14,10 +14,12 @@ import io.netty.handler.codec.http.multipart.InterfaceHttpData;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Fields of a query or a form, percent-decoded, in their original order. Immutable. */
 public final class Params {
@@ -120,6 +122,10 @@ public final class Params {
 
   public List<String> all(String name) {
     return List.copyOf(fields.getOrDefault(name, List.of()));
+  }
+
+  public Set<String> names() {
+    return Collections.unmodifiableSet(fields.keySet());
   }
 
   public boolean has(String name) {

@@ -1,6 +1,7 @@
 package io.ringdaemon.web.page;
 
 import io.ringdaemon.text.PercentEncoding;
+import io.ringdaemon.web.http.Params;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -16,6 +17,13 @@ public record Address(String path, Map<String, String> query) {
     this(path, Map.of());
   }
 
+  /** With the first value of each field. */
+  static Address of(String path, Params query) {
+    Map<String, String> fields = new LinkedHashMap<>();
+    query.names().forEach(name -> fields.put(name, query.text(name)));
+    return new Address(path, fields);
+  }
+
   /** With one field of the query set, or removed if {@code value} is empty. */
   public Address with(String field, String value) {
     Map<String, String> fields = new LinkedHashMap<>(query);
@@ -27,7 +35,11 @@ public record Address(String path, Map<String, String> query) {
     return query.isEmpty()
         ? path
         : query.entrySet().stream()
-            .map(field -> field.getKey() + "=" + PercentEncoding.encode(field.getValue()))
+            .map(
+                it ->
+                    PercentEncoding.encode(it.getKey())
+                        + "="
+                        + PercentEncoding.encode(it.getValue()))
             .collect(Collectors.joining("&", path + "?", ""));
   }
 }

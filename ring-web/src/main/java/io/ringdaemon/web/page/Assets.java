@@ -23,6 +23,8 @@ public final class Assets {
       Map.of(
           "style.css", new Source("text/css; charset=utf-8", "assets/style.css"),
           "live.js", new Source(SCRIPT, "assets/live.js"),
+          "morph.js", new Source(SCRIPT, "assets/morph.js"),
+          "steady.js", new Source(SCRIPT, "assets/steady.js"),
           "search.js", new Source(SCRIPT, "assets/search.js"),
           "lunr.js", new Source(SCRIPT, "/META-INF/resources/webjars/lunr/2.3.9/lunr.min.js"),
           "icon.svg", new Source("image/svg+xml", "assets/icon.svg"));

@@ -1,23 +1,25 @@
 package io.ringdaemon.web.page;
 
-import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.health.Uncertainty;
 import io.ringdaemon.web.health.Wording;
-import io.ringdaemon.web.http.Request;
-import io.ringdaemon.web.http.Response;
-import java.util.ArrayList;
+import io.ringdaemon.web.http.Params;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The page of a {@link Feature}, or of one of its items. One template shows them all, so a feature
- * needs no HTML. An open page updates itself.
+ * needs no HTML. {@link FeatureRoutes} serves it, and an open page updates itself.
  *
  * @param subject what the page is about, in a sentence or two
- * @param findings the worst is the headline
+ * @param findings the worst is the headline. Notices with a code stand below the tables, where they
+ *     move no button
  * @param tiles up to four figures
+ * @param whyOutdated a reason that only the feature knows, besides those of {@link Uncertainty}
  */
 public record FeaturePage(
     Feature.Summary feature,
@@ -25,7 +27,8 @@ public record FeaturePage(
     List<Finding> findings,
     List<Tile> tiles,
     List<Table<?>> tables,
-    Optional<Item> item) {
+    Optional<Item> item,
+    Optional<String> whyOutdated) {
   /** Shorter tables need no search. */
   private static final int SEARCH_FROM = 11;
 
@@ -58,11 +61,20 @@ public record FeaturePage(
    */
   public record Output(String title, String note, String text) {}
 
-  /** What the template shows. {@code search} is empty if the page offers none. */
+  /**
+   * What the template shows.
+   *
+   * @param address without the search and the numbers of pages, which {@code shown} has
+   * @param search empty if the page offers none
+   */
   public record View(
       Frame frame,
       FeaturePage page,
       Address address,
+      Address shown,
+      Optional<Outcome> outcome,
+      List<Finding> findings,
+      List<Finding> notices,
       List<Table.Action> actions,
       Optional<String> search,
       List<Table.View> tables) {
@@ -86,6 +98,16 @@ public record FeaturePage(
     this(feature, subject, findings, tiles, tables, Optional.empty());
   }
 
+  public FeaturePage(
+      Feature.Summary feature,
+      String subject,
+      List<Finding> findings,
+      List<Tile> tiles,
+      List<Table<?>> tables,
+      Optional<Item> item) {
+    this(feature, subject, findings, tiles, tables, item, Optional.empty());
+  }
+
   /** The problems of a feature, or the sentence {@code well} if it has none. */
   public static List<Finding> problemsOr(Feature.Summary feature, String well) {
     return feature.problems().isEmpty()
@@ -93,54 +115,71 @@ public record FeaturePage(
         : feature.problems();
   }
 
-  /** The same page, with a warning first if there is a reason {@code why} it may be out of date. */
+  /** The same page, which says so if there is a reason {@code why} it may be out of date. */
   public FeaturePage outdated(Optional<String> why) {
-    List<Finding> all = new ArrayList<>(findings);
-    why.ifPresent(
-        text -> {
-          all.removeIf(it -> it.level() == Finding.Level.WELL);
-          all.add(
-              0,
-              Finding.banner(
-                  Finding.Level.WARNING,
-                  "old copy",
-                  text,
-                  "Later changes are missing here.",
-                  "Ask another daemon."));
-        });
-    return new FeaturePage(feature, subject, all, tiles, tables, item);
+    return new FeaturePage(feature, subject, findings, tiles, tables, item, why);
   }
 
-  /** Renders the page; with {@code ?q=} only the rows that contain a text. */
-  public Response render(DaemonState state, Request request) {
-    PageData data = PageData.of(state.snapshot(), request);
-    String search = request.query().text("q");
-    String alarm = findings.isEmpty() ? "" : findings.get(0).tag();
+  private Address address() {
+    return item.map(Item::address).orElse(new Address(feature.path()));
+  }
+
+  /** With the search and the numbers of pages that {@code query} has. */
+  Address address(Params query) {
+    Address shown = address().with("q", query.text("q"));
+    for (Table<?> table : tables) {
+      shown = shown.with(table.pageField(), query.text(table.pageField()));
+    }
+    return shown;
+  }
+
+  private List<Table.Action> ownActions() {
+    return item.map(Item::actions).orElse(List.of());
+  }
+
+  /** The action with this ID, if it needs a question. */
+  Optional<Table.Action> action(String id) {
+    return Stream.concat(ownActions().stream(), tables.stream().flatMap(Table::allActions))
+        .filter(action -> action.asksFirst() && action.id().equals(id))
+        .findFirst();
+  }
+
+  View view(PageData data, Address shown, Optional<Outcome> outcome) {
+    Optional<String> doubt = whyOutdated.or(() -> Uncertainty.of(data.snapshot()));
+    List<Finding> all = doubt.map(this::doubted).orElse(findings);
+    List<Finding> notices =
+        all.stream().allMatch(FeaturePage::isNotice)
+            ? all.stream().skip(1).toList()
+            : all.stream().filter(FeaturePage::isNotice).toList();
+    List<Finding> top = all.stream().filter(it -> !notices.contains(it)).toList();
     String heading = item.map(it -> Wording.shown(it.name)).orElse(feature.title());
-    Address address = item.map(Item::address).orElse(new Address(feature.path()));
-    Address shown = address.with("q", search);
-    for (Table<?> table : tables) {
-      shown = shown.with(table.pageField(), request.query().text(table.pageField()));
-    }
-    List<Table.View> views = new ArrayList<>();
-    for (Table<?> table : tables) {
-      views.add(table.view(shown));
-    }
+    String search = shown.query().getOrDefault("q", "");
     boolean searchable =
         !search.isEmpty() || tables.stream().anyMatch(it -> it.size() >= SEARCH_FROM);
-    View view =
-        new View(
-            Frame.of(data, feature.path(), heading, alarm).at(shown.href()),
-            this,
-            address,
-            item.map(Item::actions).orElse(List.of()),
-            searchable ? Optional.of(search) : Optional.empty(),
-            views);
-    return PageRoutes.renewed(request, Response.html(200, Templates.render(data, "feature", view)));
+    return new View(
+        Frame.of(data, feature.path(), heading, top.isEmpty() ? "" : top.get(0).tag())
+            .at(shown.href()),
+        this,
+        address(),
+        shown,
+        outcome,
+        top,
+        notices,
+        ownActions(),
+        searchable ? Optional.of(search) : Optional.empty(),
+        tables.stream().map(table -> table.view(shown, doubt.isEmpty())).toList());
   }
 
-  /** The answer to a {@link Table.Action} that was executed: the browser loads the page again. */
-  public static Response again() {
-    return Response.empty(302).with("Location", "#");
+  private static boolean isNotice(Finding finding) {
+    return finding.level() == Finding.Level.NOTICE && finding.code() != ProblemCode.INFO;
+  }
+
+  /** Without anything green, and with the reason first, unless a problem gives it already. */
+  private List<Finding> doubted(String why) {
+    boolean isExplained = findings.stream().anyMatch(it -> it.code() == ProblemCode.NO_LEADER);
+    return Stream.concat(
+            Stream.of(Uncertainty.banner(why)).filter(any -> !isExplained),
+            findings.stream().filter(it -> it.level() != Finding.Level.WELL))
+        .toList();
   }
 }

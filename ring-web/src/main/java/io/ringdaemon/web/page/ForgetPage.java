@@ -3,7 +3,6 @@ package io.ringdaemon.web.page;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.RingStatus;
-import io.ringdaemon.web.health.ForgetDoubts;
 import io.ringdaemon.web.health.Status;
 import io.ringdaemon.web.health.Wording;
 import java.time.Duration;
@@ -55,7 +54,7 @@ public record ForgetPage(
         Paths.ring(status.name()),
         heading,
         single ? what(leaving.get(0), status) : what(leaving.size(), running.size()),
-        effects(status, leaving, running),
+        effects(data, status, leaving, running),
         leaving.stream().map(Instance::id).toList(),
         leaving.stream()
             .limit(MAX_SHOWN)
@@ -88,10 +87,9 @@ public record ForgetPage(
   }
 
   private static List<String> effects(
-      RingStatus status, List<Instance> leaving, List<String> running) {
+      PageData data, RingStatus status, List<Instance> leaving, List<String> running) {
     boolean single = leaving.size() == 1;
-    List<String> effects =
-        new ArrayList<>(ForgetDoubts.of(status, leaving.stream().filter(Status::isGone).toList()));
+    List<String> effects = new ArrayList<>(data.doubtsOfForgetting(status, leaving));
     effects.add(
         "This removes %s from the ring “%s” on every node."
             .formatted(single ? "it" : "them", Wording.shown(status.name())));

@@ -99,7 +99,7 @@ final class Forgetting {
       throw notThere(status.name(), absent);
     }
     Optional<Response> refused = refused(form, ids);
-    return refused.isPresent() ? refused.get().now() : forget(form, ids, request.actor());
+    return refused.isPresent() ? refused.get().now() : forget(request, ids);
   }
 
   private Response askSelected(Params form) {
@@ -138,24 +138,28 @@ final class Forgetting {
     return Optional.empty();
   }
 
-  private CompletionStage<Response> forget(Params form, List<String> ids, String actor) {
-    Changes.Terms terms = Changes.Terms.of(actor + " on the ring page");
-    boolean ours = form.text("from").equals("page");
+  private CompletionStage<Response> forget(Request request, List<String> ids) {
+    Params form = request.form();
+    Changes.Terms terms = Changes.Terms.of(request.actor() + " on the ring page");
     Map<String, List<String>> others =
         form.text("everywhere").equals("true") ? others(form, ids) : Map.of();
     return changes
         .change(status.name(), forgetting(ids), terms)
+        .thenApply(this::check)
         .thenCompose(
-            result -> {
-              Effect effect = check(result);
-              return everywhere(others, terms)
-                  .thenCompose(
-                      otherRings ->
-                          ours
-                              ? outcome(effect, otherRings)
-                              : CompletableFuture.completedStage("#"));
-            })
-        .thenApply(to -> Response.empty(302).with("Location", to));
+            effect -> outcome(effect, everywhere(others, terms), Outcomes.isFromPage(request)))
+        .thenApply(outcome -> outcomes.answer(request, data.now(), outcome::shown));
+  }
+
+  /** As {@code ring-daemon forget} does. Completes with the hosts whose maintenance has ended. */
+  private CompletionStage<List<String>> endMaintenance(List<String> ids) {
+    List<String> away =
+        ids.stream().filter(data.snapshot().plans().maintenance()::containsKey).toList();
+    return CompletableFuture.allOf(
+            away.stream()
+                .map(host -> changes.endMaintenance(host).toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> away);
   }
 
   /** What to forget in other rings: if the page called them down, only those that are. */
@@ -206,19 +210,28 @@ final class Forgetting {
     return effect;
   }
 
-  /** Checks on every node whether they are gone. Returns the page that shows the result. */
-  private CompletionStage<String> outcome(Effect effect, Map<String, String> otherRings) {
+  /** With {@code asksNodes}, it checks on every node whether they are gone. */
+  private CompletionStage<ForgetOutcome> outcome(
+      Effect effect, CompletionStage<Map<String, String>> otherRings, boolean asksNodes) {
     List<String> dead = new ArrayList<>(effect.forgotten());
     dead.removeAll(effect.living());
     CompletionStage<List<Sighting>> looked =
-        dead.isEmpty()
+        dead.isEmpty() || !asksNodes
             ? CompletableFuture.completedStage(List.of())
             : changes.gone(status.name(), dead);
-    return looked.thenApply(
-        nodes ->
-            "ring?done="
-                + outcomes.add(
-                    status.name(), effect.forgotten(), effect.living(), nodes, otherRings));
+    return endMaintenance(effect.forgotten())
+        .thenCompose(
+            ended ->
+                looked.thenCombine(
+                    otherRings,
+                    (nodes, others) ->
+                        new ForgetOutcome(
+                            status.name(),
+                            effect.forgotten(),
+                            effect.living(),
+                            nodes,
+                            others,
+                            ended)));
   }
 
   private static Change forgetting(List<String> ids) {

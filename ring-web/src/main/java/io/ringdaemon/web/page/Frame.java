@@ -1,16 +1,15 @@
 package io.ringdaemon.web.page;
 
-import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
-import io.ringdaemon.web.health.PartitionFindings;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 
 /**
  * What surrounds every page.
@@ -98,8 +97,7 @@ public record Frame(
     }
     for (PartitionRingStatus ring : data.partitionRings()) {
       rings.add(
-          new RingEntry(
-              ring.name(), Paths.partitionRing(ring.name()), PartitionFindings.of(ring).get(0)));
+          new RingEntry(ring.name(), Paths.partitionRing(ring.name()), data.findings(ring).get(0)));
     }
     boolean anyAlarm = rings.stream().anyMatch(RingEntry::warns);
     if (rings.size() > 1 && rings.size() + data.snapshot().features().size() > MAX_ENTRIES) {
@@ -107,20 +105,13 @@ public record Frame(
     } else {
       rings.forEach(ring -> links.add(ring.link(here)));
     }
-    for (Feature.Summary feature : data.snapshot().features()) {
-      Optional<Finding> worst =
-          feature.problems().stream().filter(Finding::needsAttention).findFirst();
-      links.add(
-          new Link(
-              feature.title(),
-              feature.path(),
-              worst.map(it -> it.level().style()).orElse(""),
-              worst.map(Finding::tag).orElse(""),
-              here.equals(feature.path())));
-    }
+    Map<String, String> titles = new LinkedHashMap<>(); // by path
+    data.snapshot().features().forEach(it -> titles.putIfAbsent(it.path(), it.title()));
     for (String[] page : PAGES) {
-      links.add(new Link(page[0], page[1], "", "", here.equals(page[1])));
+      titles.remove(page[1]); // a feature may report its problems on one of these
+      titles.put(page[1], page[0]);
     }
+    titles.forEach((path, title) -> links.add(link(data, title, path, here)));
     String shownAlarm = alarm.isEmpty() ? "" : "(" + alarm + ") ";
     return new Frame(
         shownAlarm + heading + " · " + Wording.shown(node.name()),
@@ -137,16 +128,37 @@ public record Frame(
         new Visitor(Wording.shown(data.account()), data.mayChange(), !data.mayChange()));
   }
 
+  /** With a badge for the problems of the features that have this page. */
+  private static Link link(PageData data, String title, String path, String here) {
+    List<Finding> problems =
+        data.snapshot().features().stream()
+            .filter(feature -> feature.path().equals(path))
+            .flatMap(feature -> feature.problems().stream())
+            .filter(Finding::needsAttention)
+            .toList();
+    String badge =
+        switch (problems.size()) {
+          case 0 -> "";
+          case 1 -> problems.get(0).tag();
+          default -> Wording.count(problems.size(), "problem", "problems");
+        };
+    return new Link(title, path, worstStyle(problems), badge, here.equals(path));
+  }
+
+  private static String worstStyle(List<Finding> problems) {
+    return problems.stream()
+        .map(Finding::level)
+        .max(Enum::compareTo)
+        .map(Finding.Level::style)
+        .orElse("");
+  }
+
   private static Link allRings(List<RingEntry> rings, String here) {
     List<Finding> problems = rings.stream().filter(RingEntry::warns).map(it -> it.worst).toList();
     return new Link(
         "Rings",
         "/#rings-title",
-        problems.stream()
-            .map(Finding::level)
-            .max(Enum::compareTo)
-            .map(Finding.Level::style)
-            .orElse(""),
+        worstStyle(problems),
         problems.isEmpty() ? "" : problems.size() + " affected",
         rings.stream().anyMatch(ring -> ring.path.equals(here)));
   }

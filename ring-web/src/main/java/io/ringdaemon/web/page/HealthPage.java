@@ -6,6 +6,7 @@ import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.health.ProblemList;
+import io.ringdaemon.web.health.Uncertainty;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
@@ -47,7 +48,7 @@ public record HealthPage(
     Outage outage = Outage.of(data, list);
     return new HealthPage(
         Frame.of(data, "/health", "Health", alarm(problems)),
-        problems.isEmpty() ? well("No problems found.") : named(problems.get(0)),
+        problems.isEmpty() ? withoutProblems(data) : named(problems.get(0)),
         problems.isEmpty() ? List.of() : problems.get(0).consequences,
         problems.size(),
         parts.stream()
@@ -67,7 +68,10 @@ public record HealthPage(
    */
   private static Part shown(ProblemList.Part part, PageData data, Optional<GossipStatus> gossip) {
     String name = Wording.shown(part.name());
-    List<Finding> found = part.findings();
+    List<Finding> found =
+        part.findings().stream()
+            .filter(it -> it.level() != Level.WELL || data.node().incomplete().isEmpty())
+            .toList();
     return switch (part.source()) {
       case NODE -> {
         String age = When.of(data.node().started(), data.now()).age();
@@ -91,7 +95,7 @@ public record HealthPage(
   private static Optional<String> members(PageData data) {
     return data.members().isEmpty()
         ? Optional.of("No ring on this node uses gossip.")
-        : Optional.of(MembersPage.verdict(MembersPage.rows(data), Level.NOTICE))
+        : Optional.of(MembersPage.verdict(data, MembersPage.rows(data), Level.NOTICE))
             .filter(it -> it.level() == Level.WELL)
             .map(Finding::what);
   }
@@ -142,6 +146,12 @@ public record HealthPage(
 
   static String alarm(List<Problem> problems) {
     return problems.isEmpty() ? "" : Wording.count(problems.size(), "problem", "problems");
+  }
+
+  private static Finding withoutProblems(PageData data) {
+    return Uncertainty.of(data.snapshot())
+        .map(Uncertainty::banner)
+        .orElse(well("No problems found."));
   }
 
   private static Finding named(Problem problem) {

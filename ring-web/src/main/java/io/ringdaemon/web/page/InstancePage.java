@@ -137,7 +137,7 @@ public record InstancePage(
       return NOT_REPORTED;
     }
     When when = When.of(Instant.ofEpochSecond(unix), now);
-    return when.utc() + " (" + when.age() + " ago)";
+    return when.utc() + " (" + when.relative() + ")";
   }
 
   private static String orElse(String text, String none) {

@@ -106,6 +106,6 @@ public record InstanceRow(
         Duration.between(node.orElseGet(() -> Instant.ofEpochSecond(timestamp)), status.now());
     return node.isEmpty() && instance.clockOff()
         ? "clock is " + Wording.age(age.abs()) + (age.isNegative() ? " ahead" : " behind")
-        : Wording.age(age) + " ago";
+        : When.relative(age);
   }
 }

@@ -52,7 +52,7 @@ public record KeyPage(
         List.of(
             new Fact("Codec", Wording.shown(key.codec())),
             new Fact("Local version", Long.toString(key.version())),
-            new Fact("Last changed", updated.utc() + " (" + updated.age() + " ago)"),
+            new Fact("Last changed", updated.utc() + " (" + updated.relative() + ")"),
             new Fact("Entries", Integer.toString(key.entries())),
             new Fact("Tombstones", Integer.toString(key.tombstones())),
             new Fact("Size", String.format(Locale.ROOT, "%,d bytes", key.bytes()))),

@@ -1,6 +1,9 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.MemberStatus;
+import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.health.ExpectedHosts;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
@@ -10,7 +13,9 @@ import java.util.Optional;
 /**
  * A node of the cluster.
  *
- * @param state up, suspect, down or left
+ * @param state up, suspect, unheard, down, left or "in maintenance"
+ * @param advice the runbook for its state; empty if it needs none
+ * @param lastContact empty if this node has never heard it
  * @param href its own pages; empty if this is the node itself, or its address isn't known
  * @param life when its process started; other programs don't tell
  * @param build its protocol level and the date of its commit, as far as they are known
@@ -25,14 +30,17 @@ public record MemberRow(
     String zone,
     String state,
     String style,
+    String advice,
     When since,
-    When lastContact,
+    Optional<When> lastContact,
     Optional<When> life,
     String release,
     String build,
     String relay,
     List<String> disagreements,
     List<String> plans) {
+
+  private record Condition(String word, Level level, String advice) {}
 
   /** The state as a table shows it. */
   public String status() {
@@ -41,34 +49,45 @@ public record MemberRow(
 
   static MemberRow of(
       MemberStatus member,
+      boolean isPlanned,
       Instant now,
       String href,
       List<String> disagreements,
       List<String> plans) {
+    Condition condition = condition(member, isPlanned);
     return new MemberRow(
         Wording.shown(member.name()),
         member.self(),
         Wording.shown(member.addr()),
         href,
         Wording.shown(member.zone()),
-        switch (member.state()) {
-          case "alive" -> "up";
-          case "dead" -> "down";
-          default -> Wording.shown(member.state());
-        },
-        switch (member.state()) {
-          case "alive" -> "well";
-          case "suspect" -> "warning";
-          case "left" -> "notice";
-          default -> "alarm";
-        },
+        condition.word,
+        condition.level.style(),
+        condition.advice,
         When.of(member.since(), now),
-        When.of(member.lastContact(), now),
-        Optional.of(member.life()).filter(Instant.EPOCH::isBefore).map(life -> When.of(life, now)),
+        moment(member.lastContact(), now),
+        moment(member.life(), now),
         Wording.shown(member.build().version()),
         member.build().details(),
         member.relay().map(Wording::shown).orElse(""),
         disagreements,
         plans);
+  }
+
+  private static Condition condition(MemberStatus member, boolean isPlanned) {
+    if (isPlanned && !member.state().equals("alive")) {
+      return new Condition("in maintenance", Level.NOTICE, ProblemCode.MAINTENANCE.runbook());
+    }
+    return switch (member.state()) {
+      case "alive" -> new Condition("up", Level.WELL, "");
+      case "left" -> new Condition("left", Level.NOTICE, "");
+      case "suspect", ExpectedHosts.UNHEARD ->
+          new Condition(member.state(), Level.WARNING, ProblemCode.HOST_SUSPECT.runbook());
+      default -> new Condition("down", Level.ALARM, ProblemCode.HOST_DOWN.runbook());
+    };
+  }
+
+  private static Optional<When> moment(Instant moment, Instant now) {
+    return Optional.of(moment).filter(Instant.EPOCH::isBefore).map(it -> When.of(it, now));
   }
 }

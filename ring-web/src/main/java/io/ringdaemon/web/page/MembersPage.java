@@ -5,8 +5,11 @@ import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.HostPlans;
 import io.ringdaemon.web.KeyStatus;
 import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.health.ExpectedHosts;
 import io.ringdaemon.web.health.MemberFindings;
+import io.ringdaemon.web.health.PlannedAbsence;
 import io.ringdaemon.web.health.ProblemList;
+import io.ringdaemon.web.health.Uncertainty;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
@@ -16,10 +19,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The nodes of the cluster, also those that are down or have left, and the gossip store. */
+/** The hosts that the cluster expects, those that have left, and the gossip store. */
 public record MembersPage(
     Frame frame,
+    Optional<Outcome> outcome,
     Finding verdict,
+    List<Finding> others,
     List<MemberRow> members,
     boolean zones,
     List<KeyRow> keys,
@@ -38,11 +43,19 @@ public record MembersPage(
       boolean deleted,
       String deletion) {}
 
-  static String render(PageData data, List<KeyStatus> keys, Optional<GossipStatus> gossip) {
-    return Templates.render(data, "members", of(data, keys, gossip));
+  static String render(
+      PageData data,
+      List<KeyStatus> keys,
+      Optional<GossipStatus> gossip,
+      Optional<Outcome> outcome) {
+    return Templates.render(data, "members", of(data, keys, gossip, outcome));
   }
 
-  static MembersPage of(PageData data, List<KeyStatus> keys, Optional<GossipStatus> gossip) {
+  private static MembersPage of(
+      PageData data,
+      List<KeyStatus> keys,
+      Optional<GossipStatus> gossip,
+      Optional<Outcome> outcome) {
     List<MemberRow> members = rows(data, data.snapshot().plans().wouldStop(data.snapshot()));
     Finding.Level harm =
         data.problems(gossip)
@@ -53,10 +66,16 @@ public record MembersPage(
             .map(Finding::level)
             .max(Comparator.naturalOrder())
             .orElse(Finding.Level.NOTICE);
-    Finding verdict = verdict(members, harm);
+    List<Finding> findings =
+        Stream.concat(Stream.of(verdict(data, members, harm)), ownProblems(data))
+            .sorted(Comparator.comparing(Finding::level).reversed())
+            .toList();
+    Finding verdict = findings.get(0);
     return new MembersPage(
         Frame.of(data, "/memberlist", "Members", verdict.tag()),
+        outcome,
         verdict,
+        findings.subList(1, findings.size()),
         members,
         members.stream().anyMatch(member -> !member.zone().isEmpty()),
         keys.stream()
@@ -77,23 +96,32 @@ public record MembersPage(
         gossip.map(status -> GossipBox.of(status, data.now())));
   }
 
+  /** Those of the features that have no page of their own, such as a maintenance. */
+  private static Stream<Finding> ownProblems(PageData data) {
+    return data.snapshot().features().stream()
+        .filter(feature -> feature.path().equals("/memberlist"))
+        .flatMap(feature -> feature.problems().stream());
+  }
+
   static List<MemberRow> rows(PageData data) {
     return rows(data, Map.of());
   }
 
   private static List<MemberRow> rows(PageData data, Map<String, HostPlans.Loss> wouldStop) {
     Map<String, Instant> maintenance = data.snapshot().plans().maintenance();
-    return data.members().stream()
+    PlannedAbsence planned = new PlannedAbsence(data.snapshot());
+    return ExpectedHosts.of(data.snapshot()).stream()
         .map(
             member ->
                 MemberRow.of(
                     member,
+                    planned.covers(member.name()),
                     data.now(),
                     Paths.onNode(data.members(), member.name(), "/memberlist"),
                     MemberFindings.disagreements(member, data.rings()),
                     Stream.concat(
                             Stream.ofNullable(maintenance.get(member.name()))
-                                .map(it -> "In maintenance until " + When.at(it, data.now()) + "."),
+                                .map(end -> maintenance(end, data.now())),
                             Stream.ofNullable(wouldStop.get(member.name()))
                                 .filter(any -> member.up())
                                 .flatMap(MembersPage::answer))
@@ -101,7 +129,16 @@ public record MembersPage(
         .toList();
   }
 
+  private static String maintenance(Instant end, Instant now) {
+    return (end.isAfter(now) ? "In maintenance until " : "Its maintenance should have ended at ")
+        + When.at(end, now)
+        + ".";
+  }
+
   private static Stream<String> answer(HostPlans.Loss loss) {
+    if (loss.equals(HostPlans.Loss.PENDING)) {
+      return Stream.of("It hasn't said yet what would stop without it.");
+    }
     String known =
         loss.stops().isEmpty()
             ? "Nothing would stop without it."
@@ -112,18 +149,24 @@ public record MembersPage(
   }
 
   /** {@code harm}: the level at which the list of problems has members that don't answer. */
-  static Finding verdict(List<MemberRow> members, Finding.Level harm) {
+  static Finding verdict(PageData data, List<MemberRow> members, Finding.Level harm) {
     boolean warns = harm != Finding.Level.NOTICE;
     List<String> down = named(members, "down");
-    List<String> suspect = named(members, "suspect");
+    List<String> suspect =
+        Stream.of("suspect", ExpectedHosts.UNHEARD)
+            .flatMap(it -> named(members, it).stream())
+            .toList();
     int up = named(members, "up").size();
     if (!down.isEmpty()) {
-      return Finding.banner(
+      return new Finding(
+          ProblemCode.HOST_DOWN,
           harm,
           warns ? down.size() + " down" : "",
           Wording.names(down) + (down.size() == 1 ? " is down." : " are down."),
           up == 1 ? "Only this node is up." : up + " members are up.",
-          "");
+          down.size() == 1
+              ? "Check that host, its daemon and the network."
+              : "Check these hosts, their daemons and the network.");
     }
     if (!suspect.isEmpty()) {
       boolean single = suspect.size() == 1;
@@ -131,15 +174,21 @@ public record MembersPage(
           harm,
           warns ? suspect.size() + " suspect" : "",
           Wording.names(suspect) + (single ? " isn't answering." : " aren't answering."),
-          (single ? "It" : "They") + " will recover or be marked as down within seconds.",
+          (single ? "It" : "They") + " will answer again, or soon count as down.",
           "");
     }
-    return Finding.banner(
-        Finding.Level.WELL,
-        "",
-        up == 1 ? "This is the only node so far." : "All " + up + " members are up.",
-        "",
-        "");
+    List<String> away = named(members, "in maintenance");
+    if (!away.isEmpty()) {
+      String what =
+          Wording.names(away)
+              + (away.size() == 1 ? " is" : " are")
+              + " away for planned maintenance.";
+      return Finding.banner(Finding.Level.NOTICE, "", what, "All other members are up.", "");
+    }
+    String well = up <= 1 ? "This is the only node so far." : "All " + up + " members are up.";
+    return Uncertainty.ofStart(data.snapshot())
+        .map(Uncertainty::banner)
+        .orElse(Finding.banner(Finding.Level.WELL, "", well, "", ""));
   }
 
   private static List<String> named(List<MemberRow> members, String state) {

@@ -8,13 +8,14 @@ import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
-import io.ringdaemon.web.health.PartitionFindings;
 import io.ringdaemon.web.health.Status;
+import io.ringdaemon.web.health.Uncertainty;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.page.RingPage.EventRow;
 import io.ringdaemon.web.page.RingPage.Fact;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -60,6 +61,7 @@ public record OverviewPage(
     List<HealthPage.Problem> problems = HealthPage.problems(data, gossip, data.problems(gossip));
     List<HealthPage.Problem> shown =
         problems.stream().limit(MAX_PROBLEMS).map(OverviewPage::shortened).toList();
+    Optional<String> doubt = Uncertainty.of(data.snapshot());
     String alarm =
         String.join(
             ", ",
@@ -81,11 +83,11 @@ public record OverviewPage(
         problems.size() - shown.size(),
         consequences(problems) - consequences(shown),
         data.snapshot().features().stream()
-            .flatMap(feature -> feature.card().map(it -> card(feature, it.get())).stream())
+            .flatMap(feature -> feature.card().map(it -> card(feature, it.get(), doubt)).stream())
             .toList(),
         Stream.concat(
                 data.rings().stream().map(ring -> line(ring, data.verdict(ring).first())),
-                data.partitionRings().stream().map(OverviewPage::line))
+                data.partitionRings().stream().map(ring -> line(ring, data.findings(ring).get(0))))
             .toList(),
         members.stream().limit(MAX_MEMBERS).toList(),
         Math.max(0, members.size() - MAX_MEMBERS),
@@ -112,21 +114,27 @@ public record OverviewPage(
     return problems.stream().mapToInt(problem -> problem.consequences().size()).sum();
   }
 
-  private static FeatureCard card(Feature.Summary feature, Card card) {
+  private static FeatureCard card(Feature.Summary feature, Card card, Optional<String> doubt) {
+    Finding worst =
+        Collections.max(
+            FeaturePage.problemsOr(feature, card.well()), Comparator.comparing(Finding::level));
     return new FeatureCard(
         feature.title(),
         feature.path(),
-        FeaturePage.problemsOr(feature, card.well()).get(0),
-        card.lines().stream().limit(MAX_CARD_LINES).toList(),
+        worst.isWarning() ? worst : doubt.map(Uncertainty::banner).orElse(worst),
+        card.lines().stream()
+            .limit(MAX_CARD_LINES)
+            .map(it -> doubt.isEmpty() ? it : it.uncertain())
+            .toList(),
         Math.max(0, card.lines().size() - MAX_CARD_LINES));
   }
 
-  private static RingLine line(PartitionRingStatus status) {
+  private static RingLine line(PartitionRingStatus status, Finding verdict) {
     int all = status.ring().partitions().size();
     return new RingLine(
         Wording.shown(status.name()),
         Paths.partitionRing(status.name()),
-        PartitionFindings.of(status).get(0),
+        verdict,
         "",
         "%,d of %,d partitions active".formatted(status.ring().active().instanceCount(), all));
   }

@@ -1,20 +1,32 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.ring.Instance;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Snapshot;
+import io.ringdaemon.web.health.ForgetDoubts;
+import io.ringdaemon.web.health.PartitionFindings;
+import io.ringdaemon.web.health.PlannedAbsence;
 import io.ringdaemon.web.health.ProblemList;
+import io.ringdaemon.web.health.Status;
+import io.ringdaemon.web.health.Uncertainty;
 import io.ringdaemon.web.health.Verdict;
+import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.Request;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What a page shows: a snapshot, and what is wrong with each of its rings.
@@ -65,10 +77,53 @@ record PageData(
   }
 
   ProblemList problems(Optional<GossipStatus> gossip) {
-    return ProblemList.of(snapshot, gossip, this::verdict);
+    return ProblemList.of(snapshot, gossip, this::foundIn);
   }
 
+  /** As a page words it. */
   Verdict verdict(RingStatus ring) {
+    Verdict verdict = foundIn(ring);
+    return new Verdict(worded(verdict.findings()), verdict.replicas());
+  }
+
+  List<Finding> findings(PartitionRingStatus ring) {
+    return worded(PartitionFindings.of(ring));
+  }
+
+  private Verdict foundIn(RingStatus ring) {
     return Objects.requireNonNull(verdicts.get(ring.name()));
+  }
+
+  /** The worst first. A daemon that is starting calls nothing healthy. */
+  private List<Finding> worded(List<Finding> findings) {
+    Optional<Finding> doubt = Uncertainty.ofStart(snapshot).map(Uncertainty::banner);
+    return findings.stream()
+        .map(new PlannedAbsence(snapshot)::worded)
+        .map(it -> it.level() == Finding.Level.WELL ? doubt.orElse(it) : it)
+        .sorted(Comparator.comparing(Finding::level).reversed())
+        .toList();
+  }
+
+  /** What the problems say of each host's maintenance. */
+  List<Finding> maintenance() {
+    return snapshot.featureProblems().stream()
+        .filter(
+            it ->
+                it.code() == ProblemCode.MAINTENANCE
+                    || it.code() == ProblemCode.MAINTENANCE_OVERDUE)
+        .toList();
+  }
+
+  /** Why forgetting these instances of a ring needs a question; empty if it needs none. */
+  List<String> doubtsOfForgetting(RingStatus ring, List<Instance> leaving) {
+    List<String> doubts =
+        new ArrayList<>(ForgetDoubts.of(ring, leaving.stream().filter(Status::isGone).toList()));
+    Set<String> away = snapshot.plans().maintenance().keySet();
+    leaving.stream()
+        .map(Instance::id)
+        .filter(away::contains)
+        .map(id -> Wording.shown(id) + " is in maintenance. Forgetting it also ends that.")
+        .forEach(doubts::add);
+    return doubts;
   }
 }

@@ -112,9 +112,13 @@ public final class PageRoutes {
           .map(message -> Response.text(200, message.text().get()))
           .orElseThrow(() -> HttpProblem.notFound("this message is no longer stored"));
     }
-    return query.has("deleteKey")
-        ? Response.html(200, DeleteKeyPage.render(data(request), key(query.text("deleteKey")), ""))
-        : Response.html(200, MembersPage.render(data(request), service.keys(), service.gossip()));
+    PageData data = data(request);
+    return Response.html(
+        200,
+        query.has("deleteKey")
+            ? DeleteKeyPage.render(data, key(query.text("deleteKey")), "")
+            : MembersPage.render(
+                data, service.keys(), service.gossip(), outcomes.shown(request, data.snapshot())));
   }
 
   private static Response download(KeyStatus key) {
@@ -166,9 +170,11 @@ public final class PageRoutes {
       String wrong = "That doesn't match. Nothing was changed.";
       return Response.html(400, DeleteKeyPage.render(data(request), key, wrong)).now();
     }
+    Outcome deleted = Outcome.done("The key " + Wording.shown(key.key()) + " was deleted.");
     return service
         .deleteKey(key.key(), request.actor() + " on the members page")
-        .thenApply(done -> Response.empty(302).with("Location", "#"));
+        .thenApply(
+            done -> outcomes.answer(request, service.snapshot().node().now(), any -> deleted));
   }
 
   /**
@@ -178,7 +184,7 @@ public final class PageRoutes {
   public Response ringPage(Request request) {
     PageData data = data(request);
     Params query = request.query();
-    if (query.has("done")
+    if (query.has(Outcomes.FIELD)
         && request.pathParams().containsKey("name")
         && data.snapshot().ring(request.pathParam("name")).isEmpty()) {
       // The last instance of a ring of applications was forgotten, so the ring is gone.
@@ -200,7 +206,10 @@ public final class PageRoutes {
           .map(one -> Response.html(200, InstancePage.render(data, status, one)))
           .orElseThrow(() -> Forgetting.notThere(status.name(), List.of(id)));
     }
-    return Response.html(200, RingPage.render(data, status, RingQuery.of(query), outcomes));
+    return Response.html(
+        200,
+        RingPage.render(
+            data, status, RingQuery.of(query), outcomes.shown(request, data.snapshot())));
   }
 
   /**

@@ -9,7 +9,6 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.token.HashFunction;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.PartitionRingStatus;
-import io.ringdaemon.web.health.PartitionFindings;
 import io.ringdaemon.web.health.Status;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
@@ -37,6 +36,7 @@ public record PartitionPage(
     List<Finding> findings,
     boolean clustersKeys,
     Optional<Question> question,
+    Optional<Outcome> outcome,
     List<Row> rows,
     String instancesName,
     String instancesHref,
@@ -69,9 +69,10 @@ public record PartitionPage(
   static String render(
       PageData data,
       PartitionRingStatus status,
-      Optional<Map.Entry<Integer, PartitionState>> changed) {
+      Optional<Map.Entry<Integer, PartitionState>> changed,
+      Optional<Outcome> outcome) {
     PartitionRing ring = status.ring();
-    List<Finding> findings = PartitionFindings.of(status);
+    List<Finding> findings = data.findings(status);
     String path = Paths.partitionRing(status.name());
     Frame frame = Frame.of(data, path, Wording.shown(status.name()), findings.get(0).tag());
     Map<Integer, Double> shares = ring.shares();
@@ -84,6 +85,7 @@ public record PartitionPage(
             findings,
             clustersKeys(status),
             changed.map(to -> question(status, to.getKey(), to.getValue())),
+            outcome,
             ring.partitions().stream().map(one -> row(status, one, shares)).toList(),
             Wording.shown(status.instances().name()),
             Paths.ring(status.instances().name()),

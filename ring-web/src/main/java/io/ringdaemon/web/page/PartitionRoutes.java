@@ -17,12 +17,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The page of a partition ring, and its forms, which are those of dskit's page. */
 public final class PartitionRoutes {
   private static final String TEMPOS_NAME = "partition";
 
   private final Service service;
+  private final Outcomes outcomes = new Outcomes();
 
   public PartitionRoutes(Service service) {
     this.service = service;
@@ -71,19 +74,15 @@ public final class PartitionRoutes {
     Optional<Map.Entry<Integer, PartitionState>> change = Optional.empty();
     if (query.has("partition")) {
       PartitionDesc partition = partition(status, query.text("partition"));
-      PartitionState state =
+      // After the change, the browser's Back button leads here again.
+      change =
           PartitionState.named(query.text("state"))
               .filter(partition.state()::mayBecome)
-              .orElseThrow(
-                  () ->
-                      new HttpProblem(
-                          409,
-                          "partition %d is %s now"
-                              .formatted(partition.number(), partition.state().word())));
-      change = Optional.of(Map.entry(partition.number(), state));
+              .map(state -> Map.entry(partition.number(), state));
     }
     PageData data = PageData.of(snapshot, request);
-    return Response.html(200, PartitionPage.render(data, status, change));
+    return Response.html(
+        200, PartitionPage.render(data, status, change, outcomes.shown(request, snapshot)));
   }
 
   private static PartitionDesc partition(PartitionRingStatus status, String text) {
@@ -111,7 +110,7 @@ public final class PartitionRoutes {
     }
     Params form = request.form();
     int partition = partition(status, form.text("partition_id")).number();
-    PartitionChange change =
+    PartitionChange.Edit change =
         switch (form.text("action")) {
           case "change_state" ->
               new PartitionChange.Edit(partition, Optional.of(state(form)), Optional.empty());
@@ -127,7 +126,16 @@ public final class PartitionRoutes {
     return service
         .change(status.name(), change, terms)
         .thenApply(PageRoutes::done)
-        .thenApply(done -> Response.empty(302).with("Location", "#"));
+        .thenApply(done -> outcomes.answer(request, status.now(), any -> outcome(change)));
+  }
+
+  private static Outcome outcome(PartitionChange.Edit edit) {
+    String now =
+        Stream.concat(
+                edit.state().map(PartitionState::word).stream(),
+                edit.locked().map(locked -> locked ? "locked" : "unlocked").stream())
+            .collect(Collectors.joining(" and "));
+    return Outcome.done("Partition %d is %s now.".formatted(edit.partition(), now));
   }
 
   private static PartitionState state(Params form) {

@@ -4,9 +4,9 @@ import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.text.PercentEncoding;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Predecessor;
 import io.ringdaemon.web.RingStatus;
-import io.ringdaemon.web.health.ForgetDoubts;
 import io.ringdaemon.web.health.Replicas;
 import io.ringdaemon.web.health.Status;
 import io.ringdaemon.web.health.Verdict;
@@ -15,6 +15,7 @@ import io.ringdaemon.web.health.Wording;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -67,19 +68,33 @@ public record RingPage(
   /** An event; {@code ring} is empty on the ring's own page. */
   public record EventRow(When at, String ring, String instance, String text) {}
 
-  /** The result of a change. {@code complete} is true if all nodes show it. */
-  public record Outcome(boolean complete, String what, List<OutcomeLine> lines) {}
-
-  /** A detail of the result; {@code node} and a link to it if it is about a node. */
-  public record OutcomeLine(String node, String href, String text) {}
-
-  static String render(PageData data, RingStatus status, RingQuery query, Outcomes outcomes) {
-    return Templates.render(data, "ring", of(data, status, query, outcomes));
+  /** The query of its search and filters; empty if there are none. */
+  public String filters() {
+    return frame.reload().equals("?") ? "" : frame.reload();
   }
 
-  static RingPage of(PageData data, RingStatus status, RingQuery query, Outcomes outcomes) {
+  static String render(
+      PageData data, RingStatus status, RingQuery query, Optional<Outcome> outcome) {
+    return Templates.render(data, "ring", of(data, status, query, outcome));
+  }
+
+  /** A host in maintenance may have left the ring, so that nothing else says where it is. */
+  private static Verdict withMaintenance(Verdict verdict, PageData data) {
+    List<Finding> findings = new ArrayList<>(verdict.findings());
+    data.maintenance().stream()
+        .filter(
+            it ->
+                it.isWarning()
+                    || verdict.findings().stream()
+                        .noneMatch(other -> other.hosts().contains(it.subject())))
+        .forEach(findings::add);
+    findings.sort(Comparator.comparing(Finding::level).reversed());
+    return new Verdict(findings, verdict.replicas());
+  }
+
+  static RingPage of(PageData data, RingStatus status, RingQuery query, Optional<Outcome> outcome) {
     Ring ring = status.ring();
-    Verdict verdict = data.verdict(status);
+    Verdict verdict = withMaintenance(data.verdict(status), data);
     String path = Paths.ring(status.name());
     Frame frame =
         Frame.of(data, path, Wording.shown(status.name()), verdict.alarm())
@@ -87,7 +102,7 @@ public record RingPage(
             .at(query.but());
     KeyBox key = KeyBox.of(status, query);
     return new RingPage(
-        key.asked() || query.filters() || !query.done().isEmpty() ? frame.unhurried() : frame,
+        key.asked() || query.filters() || outcome.isPresent() ? frame.unhurried() : frame,
         Wording.shown(status.name()),
         path,
         data.mayChange(),
@@ -104,14 +119,14 @@ public record RingPage(
         key,
         RingTable.of(ring, query, status),
         status.voters().stream().map(RingPage::voter).toList(),
-        id -> !ForgetDoubts.of(status, ring.instance(id).stream().toList()).isEmpty(),
+        id -> !data.doubtsOfForgetting(status, ring.instance(id).stream().toList()).isEmpty(),
         ring.tokenCount() > 0 ? Optional.of(Circle.of(status, key, query)) : Optional.empty(),
         ring.instances().size() > Circle.MAX_LETTERS
                 && ring.zones().size() > 1
                 && !ring.options().hostsAreZones()
             ? Optional.of(Zones.of(ring, query, status))
             : Optional.empty(),
-        outcomes.shown(query.done(), status, data.members()),
+        outcome,
         rows("", status.events().stream().limit(MAX_EVENTS).toList(), status.now()),
         details(status));
   }

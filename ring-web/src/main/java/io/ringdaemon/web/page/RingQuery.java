@@ -7,7 +7,6 @@ import io.ringdaemon.web.health.Status;
 import io.ringdaemon.web.http.Params;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -19,7 +18,6 @@ import java.util.Map;
  * @param status a {@link Status}, {@code problems}, or empty for all
  * @param sort a column, after {@code -} for descending order; empty: problems first
  * @param tokens whether the circle shows single tokens
- * @param done number of a change whose outcome is shown, or empty
  */
 record RingQuery(
     String key,
@@ -29,8 +27,7 @@ record RingQuery(
     String zone,
     String status,
     String sort,
-    boolean tokens,
-    String done) {
+    boolean tokens) {
   static final String NO_ZONE = "-";
   private static final int MAX_KEY = 4096;
   private static final int MAX = 300;
@@ -44,8 +41,7 @@ record RingQuery(
         cut(query.text("zone"), MAX),
         cut(query.text("status"), MAX),
         cut(query.text("sort"), MAX),
-        query.text("circle").equals("tokens"),
-        cut(query.text("done"), MAX));
+        query.text("circle").equals("tokens"));
   }
 
   private static String cut(String text, int most) {
@@ -69,20 +65,21 @@ record RingQuery(
   }
 
   boolean matchesTextAndZone(Instance instance) {
-    return (text.isEmpty()
-            || contains(instance.id())
-            || contains(instance.desc().addr())
-            || isInRegistration(instance))
+    return (text.isEmpty() || new Search(text).finds(searched(instance)))
         && (zone.isEmpty() || instance.zone().equals(zone.equals(NO_ZONE) ? "" : zone));
   }
 
-  private boolean isInRegistration(Instance instance) {
-    return instance.desc().registrant().isPresent()
-        && (contains(instance.host()) || contains(InstanceRow.labels(instance)));
-  }
-
-  private boolean contains(String name) {
-    return name.toLowerCase(Locale.ROOT).contains(text.toLowerCase(Locale.ROOT));
+  private static String searched(Instance instance) {
+    return String.join(
+        "\n",
+        instance.id(),
+        instance.desc().addr(),
+        instance.zone(),
+        instance.desc().registrant().isPresent() ? instance.host() : "",
+        InstanceRow.labels(instance),
+        Status.of(instance).word(),
+        instance.health().detail(),
+        instance.desc().readOnly().on() ? "read-only" : "");
   }
 
   private Map<String, String> settings() {

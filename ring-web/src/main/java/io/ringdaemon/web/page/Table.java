@@ -19,8 +19,9 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * A table of a {@link FeaturePage}, with a row for each item. The first column names the row, and
- * is searched. A long table has pages. Text from elsewhere is safe in every cell.
+ * A table of a {@link FeaturePage}, with a row for each item. The first column names the row. A
+ * search looks at all that a row shows. A long table has pages. Text from elsewhere is safe in
+ * every cell.
  */
 public final class Table<T> {
   private static final int PAGE_ROWS = 50;
@@ -46,6 +47,12 @@ public final class Table<T> {
       return style.isEmpty() ? "wide-only" : "status";
     }
 
+    private Cell uncertain() {
+      return style.equals(Finding.Level.WELL.style())
+          ? new Cell(text, note, href, Finding.Level.NOTICE.style())
+          : this;
+    }
+
     Cell(String text, String note) {
       this(text, note, "", "");
     }
@@ -54,23 +61,38 @@ public final class Table<T> {
   /**
    * A button that posts {@code fields} to its page; {@code object} says what it acts on.
    *
+   * @param losses what it destroys, in sentences. If there are any, a page asks first
    * @param input the name of a field into which the user types the object; empty if there is none
    */
   public record Action(
-      String verb, String object, boolean destroys, Map<String, String> fields, String input) {
+      String verb, String object, Map<String, String> fields, List<String> losses, String input) {
     /** The fields are sorted, so that each process renders the same page. */
     public Action {
       fields = new TreeMap<>(fields);
     }
 
-    public Action(String verb, String object, boolean destroys, Map<String, String> fields) {
-      this(verb, object, destroys, fields, "");
+    public Action(String verb, String object, Map<String, String> fields) {
+      this(verb, object, fields, List.of(), "");
+    }
+
+    public Action losing(String... sentences) {
+      return new Action(verb, object, fields, List.of(sentences), input);
+    }
+
+    public boolean asksFirst() {
+      return !losses.isEmpty();
+    }
+
+    /** Tells it from the other actions of its page. */
+    public String id() {
+      return String.join(" ", fields.values());
     }
   }
 
   public record Column(String name, boolean number) {}
 
-  public record Row(boolean warning, List<Cell> cells, List<Action> actions) {}
+  /** By its {@code key}, a row keeps its identity when the page updates itself. */
+  public record Row(String key, boolean warning, List<Cell> cells, List<Action> actions) {}
 
   /** Which rows a page has, and the addresses of other pages; empty where there is none. */
   public record Pages(String range, String first, String previous, String next, String last) {}
@@ -100,6 +122,7 @@ public final class Table<T> {
   private Function<T, List<Action>> actions = item -> List.of();
   private Predicate<T> warning = item -> false;
   private Function<T, String> keywords = item -> "";
+  private Function<T, String> key = item -> shown(columns.values().iterator().next().apply(item));
   private int pageRows = PAGE_ROWS;
 
   /** {@code empty} is shown instead of a table without items. */
@@ -172,16 +195,19 @@ public final class Table<T> {
     return this;
   }
 
-  /** A column of moments in the past. */
+  /** A column of moments. */
   public Table<T> time(String column, Instant now, Function<T, Instant> moment) {
     return timeIfAny(column, now, moment.andThen(Optional::of));
   }
 
   public Table<T> timeIfAny(String column, Instant now, Function<T, Optional<Instant>> moment) {
+    if (columns.isEmpty()) {
+      key = item -> moment.apply(item).toString(); // the cell's text changes with its age
+    }
     Function<T, Optional<When>> when = item -> moment.apply(item).map(it -> When.of(it, now));
     return text(
         column,
-        item -> when.apply(item).map(it -> it.age() + " ago").orElse(""),
+        item -> when.apply(item).map(When::relative).orElse(""),
         item -> when.apply(item).map(When::utc).orElse(""));
   }
 
@@ -223,13 +249,23 @@ public final class Table<T> {
     return items.size();
   }
 
-  /** {@code address} has the search, and the number of each table's page. */
-  View view(Address address) {
-    String wanted = address.query().getOrDefault("q", "").strip().toLowerCase(Locale.ROOT);
+  /** The actions of all rows, also of those on other pages. */
+  Stream<Action> allActions() {
+    return items.stream().flatMap(item -> actions.apply(item).stream());
+  }
+
+  /**
+   * The rows of one page.
+   *
+   * @param address has the search, and the number of each table's page
+   * @param isCertain false if the rows may be out of date, so that none may be green
+   */
+  View view(Address address, boolean isCertain) {
+    Search search = new Search(address.query().getOrDefault("q", ""));
     List<T> found =
         Stream.of(true, false)
             .flatMap(warns -> items.stream().filter(item -> warning.test(item) == warns))
-            .filter(item -> wanted.isEmpty() || searched(item).contains(wanted))
+            .filter(item -> search.isEmpty() || search.finds(searched(item)))
             .toList();
     int last = Math.max(1, (found.size() + pageRows - 1) / pageRows);
     String asked = address.query().getOrDefault(pageField(), "");
@@ -256,17 +292,28 @@ public final class Table<T> {
         title,
         items.isEmpty() ? empty : "Nothing matches the search.",
         List.copyOf(columns.keySet()),
-        found.subList(from, to).stream().map(this::row).toList(),
+        found.subList(from, to).stream().map(item -> row(item, isCertain)).toList(),
         Optional.of(pages).filter(any -> last > 1));
   }
 
   private String searched(T item) {
-    Cell name = columns.values().iterator().next().apply(item);
-    return (name.note + "/" + name.text + "\n" + keywords.apply(item)).toLowerCase(Locale.ROOT);
+    StringBuilder text = new StringBuilder(keywords.apply(item));
+    columns.values().forEach(column -> text.append('\n').append(shown(column.apply(item))));
+    return text.toString();
   }
 
-  private Row row(T item) {
-    List<Cell> cells = columns.values().stream().map(column -> column.apply(item)).toList();
-    return new Row(warning.test(item), cells, actions.apply(item));
+  /** The note comes first, because it may be the tenant in {@code tenant/cluster}. */
+  private static String shown(Cell cell) {
+    return cell.note + "/" + cell.text;
+  }
+
+  private Row row(T item, boolean isCertain) {
+    List<Cell> cells =
+        columns.values().stream()
+            .map(column -> column.apply(item))
+            .map(cell -> isCertain ? cell : cell.uncertain())
+            .toList();
+    return new Row(
+        Wording.sentence(key.apply(item)), warning.test(item), cells, actions.apply(item));
   }
 }

@@ -1,7 +1,7 @@
 package io.ringdaemon.web.page;
 
 import io.ringdaemon.web.Finding;
-import io.ringdaemon.web.health.Wording;
+import io.ringdaemon.web.health.When;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ public record Timeline(List<Lane> lanes, List<String> axis) {
     }
     return new Timeline(
         lanes.entrySet().stream().map(it -> new Lane(it.getKey(), it.getValue())).toList(),
-        List.of(Wording.age(length) + " ago", Wording.age(length.dividedBy(2)) + " ago", "now"));
+        List.of(When.relative(length), When.relative(length.dividedBy(2)), "now"));
   }
 
   private static Instant min(Instant a, Instant b) {

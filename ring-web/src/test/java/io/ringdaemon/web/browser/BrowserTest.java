@@ -163,6 +163,7 @@ final class BrowserTest {
     assertThat(search(page, "<img src=x> leader:* ^~ __proto__ constructor")).isNotEmpty();
     assertThat(page.locator("#results img")).hasCount(0);
     assertThat(search(page, "xyzzy")).isEmpty();
+    assertThat(search(page, "tombsto")).anyMatch(title -> title.contains("tombstones"));
     assertThat(search(page, "Ring shop: Voter db-7 at 192.168.4.17:7946 doesn't answer"))
         .startsWith("Runbooks › voter_missing");
     assertThat(search(page, "Ring shop: db-7 is down. It went down at 03:12:44 UTC"))

@@ -23,9 +23,9 @@ import java.util.Queue;
 import java.util.stream.Stream;
 
 /** Debian's Chromium, driven by Playwright; and axe-core, which judges pages in it. */
-final class Chromium implements AutoCloseable {
+public final class Chromium implements AutoCloseable {
   /** How somebody looks at a page. */
-  enum Mode {
+  public enum Mode {
     WIDE(1400, 1000, ColorScheme.LIGHT, true),
     DARK(1400, 1000, ColorScheme.DARK, true),
     PHONE(390, 844, ColorScheme.LIGHT, true),
@@ -55,9 +55,9 @@ final class Chromium implements AutoCloseable {
   private Page copy; // for the one mode without scripts
 
   /** What the pages complained about in the console: a policy broken, a script that failed. */
-  final List<String> complaints = new ArrayList<>();
+  public final List<String> complaints = new ArrayList<>();
 
-  Chromium() {
+  public Chromium() {
     playwright =
         Playwright.create(
             new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
@@ -102,7 +102,7 @@ final class Chromium implements AutoCloseable {
   }
 
   /** A new page; addresses are relative to {@code base}. Closing its context closes it. */
-  Page open(Mode mode, String base) {
+  public Page open(Mode mode, String base) {
     BrowserContext context =
         browser.newContext(
             new Browser.NewContextOptions()
@@ -156,7 +156,7 @@ final class Chromium implements AutoCloseable {
   }
 
   /** What axe-core finds wrong with the page as it is; empty: nothing. */
-  List<?> faults(Mode mode, Page page) {
+  public List<?> faults(Mode mode, Page page) {
     return mode.scripts ? judged(page) : judgedWithScripts(mode, page);
   }
 
@@ -198,12 +198,12 @@ final class Chromium implements AutoCloseable {
   }
 
   /** How many pixels the page is wide, with what must be scrolled to. */
-  static int width(Page page) {
+  public static int width(Page page) {
     return ((Number) page.evaluate("() => document.documentElement.scrollWidth")).intValue();
   }
 
   /** With {@code -Dscreenshots}, keeps a picture of what is seen. */
-  static void shoot(Page page, String name) {
+  public static void shoot(Page page, String name) {
     if (Boolean.getBoolean("screenshots")) {
       page.screenshot(new Page.ScreenshotOptions().setPath(SHOTS.resolve(name + ".png")));
     }

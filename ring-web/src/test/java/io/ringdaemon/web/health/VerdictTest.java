@@ -39,7 +39,7 @@ final class VerdictTest {
   @Test
   void instanceThatIsDownIsNamedWithCauseTimeEffectAndRemedy() {
     FakeService service = new FakeService();
-    service.predecessor = Optional.of(new Predecessor("c", 6, Views.NOW, true));
+    service.predecessor = Optional.of(new Predecessor("c", 6, Views.NOW, false));
     Verdict verdict = of(service.with(Views.ring(HEALTHY + "::dead"), "a"));
 
     assertThat(verdict.first().level()).isEqualTo(Level.ALARM);
@@ -52,10 +52,19 @@ final class VerdictTest {
   }
 
   @Test
+  void aFormerLeaderThatHadHandedOverIsNoSecondLeader() {
+    FakeService service = new FakeService();
+    service.predecessor = Optional.of(new Predecessor("c", 6, Views.NOW, true));
+
+    assertThat(of(service.with(Views.ring(HEALTHY + "::dead"), "a")).first().effect())
+        .doesNotContain("took over", "two leaders");
+  }
+
+  @Test
   void aLeaderThatHasLedForLongDidNotTakeOverFromOneThatWentDownNow() {
     FakeService service = new FakeService();
     service.predecessor =
-        Optional.of(new Predecessor("c", 6, Views.NOW.minus(Duration.ofHours(1)), true));
+        Optional.of(new Predecessor("c", 6, Views.NOW.minus(Duration.ofHours(1)), false));
 
     assertThat(of(service.with(Views.ring(HEALTHY + "::dead"), "a")).first().effect())
         .doesNotContain("took over");

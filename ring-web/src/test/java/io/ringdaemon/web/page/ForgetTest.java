@@ -10,7 +10,6 @@ import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.token.Tokens;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.MemberStatus;
-import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Sighting;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
@@ -302,8 +301,8 @@ final class ForgetTest {
     TextResponse response = site.form("/ring", "forget", "c", "from", "page");
     String location = String.valueOf(response.headers().get("Location"));
 
-    assertThat(location).isEqualTo("ring?done=1");
-    assertThat(site.page("/default/" + location).body())
+    assertThat(location).startsWith("?done=");
+    assertThat(site.page("/default/ring" + location).body())
         .contains("c was forgotten on 2 of 3 nodes.")
         .containsSubsequence("ring-2", "no longer lists c", "//10.0.0.3:7980/default/ring", "3 s");
     assertThat(site.page("/ring?done=99").body()).doesNotContain("forgotten");
@@ -311,15 +310,14 @@ final class ForgetTest {
 
   @Test
   void ofTheOutcomesTheLastHundredAreKept() {
-    Outcomes outcomes = new Outcomes();
-    String first = outcomes.add("default", List.of("x"), List.of(), List.of(), Map.of());
-    String second = outcomes.add("default", List.of("x"), List.of(), List.of(), Map.of());
-    for (int i = 0; i < 99; i++) {
-      outcomes.add("default", List.of("x"), List.of(), List.of(), Map.of());
+    var before = service.rings().get(0).ring();
+    List<String> pages = new ArrayList<>();
+    for (int i = 0; i < 101; i++) {
+      pages.add("/ring" + post("c").headers().get("Location"));
+      service.with(before, "a");
     }
-    RingStatus status = service.ring("default").orElseThrow();
-    assertThat(outcomes.shown(first, status, List.of())).isEmpty();
-    assertThat(outcomes.shown(second, status, List.of())).isPresent();
+    assertThat(site.page(pages.get(0)).body()).doesNotContain("was forgotten");
+    assertThat(site.page(pages.get(1)).body()).contains("was forgotten");
   }
 
   @Test
@@ -328,7 +326,7 @@ final class ForgetTest {
     String location = String.valueOf(post("b").headers().get("Location"));
     service.with(before, "a");
 
-    assertThat(site.page("/default/" + location).body()).contains("b has already rejoined");
+    assertThat(site.page("/default/ring" + location).body()).contains("b has already rejoined");
   }
 
   @Test
@@ -435,7 +433,7 @@ final class ForgetTest {
     TextResponse done =
         site.form("/default/ring", "forget", "c", "everywhere", "true", "from", "page");
 
-    assertThat(site.page("/default/" + done.headers().get("Location")).body())
+    assertThat(site.page("/default/ring" + done.headers().get("Location")).body())
         .contains("Not confirmed in other: its store does not answer.")
         .contains("Also forgotten in third.");
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.GossipStatus;
+import io.ringdaemon.web.KeyStatus;
 import io.ringdaemon.web.MessageStatus;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
@@ -11,6 +12,8 @@ import io.ringdaemon.web.Views;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the members page says of gossip, and the deletion of keys. */
 class GossipPageTest {
@@ -48,25 +51,28 @@ class GossipPageTest {
     assertThat(site.page("/memberlist?viewMsg=x").status()).isEqualTo(400);
   }
 
-  @Test
-  void deletingTheKeyOfARingIsWarnedOf() {
-    service.with(Views.ring("a:ACTIVE:10"), "a");
-    for (String key : List.of("collectors/default", "collectors/default/leader")) {
-      service.keys.add(Views.key(key));
-      assertThat(site.page("/memberlist?deleteKey=" + key).body())
-          .contains("will rejoin immediately");
-    }
-    service.keys.add(Views.key("other/default"));
-    assertThat(site.page("/memberlist?deleteKey=other/default").body())
-        .contains("Nodes that still use it");
+  @ParameterizedTest
+  @CsvSource({
+    "ringDesc, will rejoin immediately",
+    "partitionRingDesc, states and locks of its partitions are lost",
+    "poolTable, can be lost for good",
+    "jobTable, may run twice",
+    "unheardOf, can be lost for good"
+  })
+  void theQuestionSaysWhatIsLostWithAKey(String codec, String effect) {
+    service.keys.add(
+        new KeyStatus("k", codec, 1, 9, 3, 0, Views.NOW, false, List.of(), Optional::empty));
+
+    assertThat(site.page("/memberlist?deleteKey=k").body())
+        .contains(effect)
+        .doesNotContain("recreate");
   }
 
   @Test
   void aKeyIsDeletedOnlyWhenItsNameWasTyped() {
     service.keys.add(Views.key("collectors/old"));
     assertThat(site.page("/memberlist?deleteKey=collectors%2Fold").body())
-        .contains("its 3 entries")
-        .contains("Nodes that still use it");
+        .contains("its 3 entries");
     TextResponse wrong =
         site.form("/memberlist", "deleteKey", "collectors/old", "typed", "collectors");
     assertThat(wrong.status()).isEqualTo(400);

@@ -44,7 +44,7 @@ final class OutageTest {
   private final Site site = new Site(service);
 
   /** Each instance is on the host with its name, and c is down. */
-  private static Ring ring(String name) {
+  static Ring ring(String name) {
     return Views.ring(
         name,
         1,

@@ -72,9 +72,10 @@ final class PartitionPageTest {
     partitions("0:ACTIVE:a");
     assertThat(site.page("/parts/partition-ring?partition=0&state=inactive").body())
         .contains("producers can't write any more");
-    assertThat(site.page("/parts/partition-ring?partition=0&state=active").status())
-        .as("it is active already")
-        .isEqualTo(409);
+    assertThat(site.page("/parts/partition-ring?partition=0&state=active").body())
+        .as("it is active already, as after the browser's Back button")
+        .contains("Partitions")
+        .doesNotContain("Activate partition");
   }
 
   @Test

@@ -35,7 +35,8 @@ final class RingTableTest {
     assertThat(ids("status=problems")).containsExactly("c", "d");
     assertThat(ids("status=problems&zone=z1")).containsExactly("d");
     assertThat(ids("q=10.0.0")).hasSize(4);
-    assertThat(ids("q=C")).containsExactly("c");
+    assertThat(ids("q=DOWN")).containsExactly("c");
+    assertThat(ids("q=z1+leaving")).containsExactly("b");
     assertThat(ids("q=c&status=healthy")).isEmpty();
   }
 

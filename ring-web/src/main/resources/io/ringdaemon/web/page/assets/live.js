@@ -1,42 +1,25 @@
 // Keeps an open page up to date. The daemon sends a mark of its state every two seconds and whenever
-// something changes. If the page shows another state, it is loaded again and the parts that differ
-// are replaced. A red bar appears if the daemon stops answering. All pages work without this script,
-// but don't update themselves.
-"use strict";
+// something changes. If the page shows another state, it is loaded again, and what differs is changed.
+// A red bar appears if the daemon stops answering. All pages work without this script, but don't update themselves.
+import { morph } from "./morph.js";
+import { steadily } from "./steady.js";
+
 (() => {
   const SILENCE = 6000; // without a message from the daemon, the page is out of date
   // How often ages on the page are updated. The mark doesn't cover what features show, so their pages follow every beat.
   const REFRESH = document.querySelector("[data-every-beat]") ? 1000 : 10000;
   const LEAST = 700; // between two loads
+  const PARTS = ["menu", "outcome", "main", "footer"];
   const body = document.body;
   const live = document.getElementById("live");
   const bar = document.getElementById("stale");
   let heard = Date.now();
   let loaded = Date.now();
   let loading = false;
-  let broken = false;
+  let broken = false; // the stream of beats
+  let failed = false; // the last load
   let gone = false; // what the page shows
   let source = null;
-
-  const describe = (element) =>
-    element.tagName + "|" + (element.id || (element.name || "") + "|" + (element.value || element.getAttribute("href") || ""));
-
-  const typing = (part) =>
-    [...part.querySelectorAll("input:not([type=checkbox]):not([type=hidden]),select")].some((field) => field === document.activeElement);
-
-  const swap = (old, next) => {
-    if (old.outerHTML === next.outerHTML || typing(old)) return;
-    const ticked = new Set([...old.querySelectorAll("input:checked")].map((box) => box.value));
-    const open = new Set([...old.querySelectorAll("details[open]")].map((part) => part.id));
-    const focus = old.contains(document.activeElement) ? describe(document.activeElement) : null;
-    const fresh = document.importNode(next, true);
-    const scrolled = old.scrollLeft;
-    old.replaceWith(fresh);
-    fresh.scrollLeft = scrolled;
-    fresh.querySelectorAll("input[name=select]").forEach((box) => (box.checked = ticked.has(box.value)));
-    fresh.querySelectorAll("details").forEach((part) => (part.open = part.open || open.has(part.id)));
-    if (focus) [...fresh.querySelectorAll("a,button,input,summary")].find((one) => describe(one) === focus)?.focus({ preventScroll: true });
-  };
 
   const load = async () => {
     if (loading) return;
@@ -47,21 +30,21 @@
         cache: "no-store",
         signal: AbortSignal.timeout(SILENCE),
       });
-      gone = response.status === 404;
+      gone = response.status === 404 || response.redirected;
+      failed = !gone && !response.ok;
       if (gone) alive();
-      if (!response.ok) return; // it stays as it was
+      if (gone || failed) return; // it stays as it was
       const next = new DOMParser().parseFromString(await response.text(), "text/html");
       document.title = next.title;
       body.dataset.mark = next.body.dataset.mark;
-      for (const part of document.querySelectorAll("[data-live]")) {
-        const fresh = next.querySelector('[data-live="' + part.dataset.live + '"]');
-        if (fresh) swap(part, fresh);
-      }
-      ready();
+      steadily(() => {
+        PARTS.forEach((id) => morph(document.getElementById(id), next.getElementById(id)));
+        ready();
+      });
       loaded = Date.now();
       alive();
-    } catch (failure) {
-      broken = true;
+    } catch {
+      failed = true;
     } finally {
       loading = false;
       setTimeout(show, 0);
@@ -75,7 +58,7 @@
 
   const show = () => {
     const silent = Date.now() - heard;
-    const lost = broken || silent > SILENCE;
+    const lost = broken || failed || silent > SILENCE;
     live.textContent = lost ? "Disconnected" : "Live";
     live.className = lost ? "live broken" : "live on";
     const kind = lost ? "lost" : gone ? "gone" : "";
@@ -96,7 +79,7 @@
     source.addEventListener("beat", (beat) => {
       if (beat.data === body.dataset.mark) alive();
       const age = Date.now() - loaded;
-      if (beat.data !== body.dataset.mark || age > REFRESH) setTimeout(load, Math.max(0, LEAST - age));
+      if (failed || beat.data !== body.dataset.mark || age > REFRESH) setTimeout(load, Math.max(0, LEAST - age));
       show();
     });
     source.addEventListener("error", () => {

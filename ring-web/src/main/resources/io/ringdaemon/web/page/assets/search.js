@@ -2,6 +2,7 @@
 const { document, location, history, DOMParser } = globalThis;
 const MAX_RESULTS = 20;
 const MAX_EXCERPT = 300;
+const MIN_BEGINNING = 3;
 const form = document.getElementById("manual-search");
 const results = document.getElementById("results");
 const status = results.querySelector("[role=status]");
@@ -61,7 +62,11 @@ const boost = ({ heading, paragraphs, warnings }, query) => {
 // No word is required, so a warning is also found with other names in it.
 const find = ({ sections, index }, query) =>
   index
-    .query((terms) => terms.term([...new Set(query)]))
+    .query((terms) => {
+      terms.term([...new Set(query)]);
+      // The last word may be unfinished.
+      if (query.at(-1).length >= MIN_BEGINNING) terms.term(query.at(-1) + "*", { usePipeline: false, boost: 0.1 });
+    })
     .map(({ ref, score }) => ({ section: sections[ref], score: score * boost(sections[ref], query) }))
     .sort((a, b) => b.score - a.score)
     .slice(0, MAX_RESULTS);

@@ -1,0 +1,65 @@
+package io.ringdaemon.web.health;
+
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.Snapshot;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Words the problems that only a maintenance causes. They stay warnings, because the cluster
+ * survives fewer failures meanwhile, but they ask for no repair. An overdue maintenance explains
+ * nothing.
+ */
+public final class PlannedAbsence {
+  private static final Set<ProblemCode> EXPECTED =
+      Set.of(
+          ProblemCode.HOST_DOWN,
+          ProblemCode.HOST_SUSPECT,
+          ProblemCode.VOTER_MISSING,
+          ProblemCode.GOSSIP_FAILING);
+
+  private final Instant now;
+  private final Map<String, Instant> ends = new TreeMap<>();
+
+  public PlannedAbsence(Snapshot snapshot) {
+    this.now = snapshot.node().now();
+    ends.putAll(snapshot.plans().maintenance());
+    ends.values().removeIf(end -> !end.isAfter(now));
+  }
+
+  public boolean covers(String host) {
+    return ends.containsKey(host);
+  }
+
+  /** The finding itself, unless all its hosts are in maintenance. */
+  public Finding worded(Finding finding) {
+    if (finding.hosts().isEmpty()
+        || !EXPECTED.contains(finding.code())
+        || !ends.keySet().containsAll(finding.hosts())) {
+      return finding;
+    }
+    List<String> hosts = finding.hosts().stream().sorted().toList();
+    String plan =
+        "%s %s away for planned maintenance, until %s."
+            .formatted(
+                Wording.names(hosts),
+                hosts.size() == 1 ? "is" : "are",
+                When.at(Collections.max(hosts.stream().map(ends::get).toList()), now));
+    boolean isAbsence =
+        finding.code() == ProblemCode.HOST_DOWN || finding.code() == ProblemCode.HOST_SUSPECT;
+    return new Finding(
+            finding.code(),
+            finding.isWarning() ? Finding.Level.WARNING : finding.level(),
+            finding.tag().isEmpty() ? "" : "maintenance",
+            plan,
+            isAbsence ? finding.effect() : finding.headline() + " " + finding.effect(),
+            "Once it is back, run \"ring-daemon drain --undo\" there, unless its reboot does that.")
+        .withSubject(finding.subject())
+        .about(hosts);
+  }
+}
