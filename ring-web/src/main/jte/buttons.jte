@@ -6,7 +6,7 @@
 @param Address address
 @param String size
 @for(var action : actions)
-@if(action.asksFirst())<a class="button danger ${size}" href="${address.with("ask", action.id()).href()}">${action.verb()}<span class="vh"> <bdi>${Wording.shown(action.object())}</bdi></span>…</a>
+@if(action.asksFirst())<a class="button danger ${size}" href="${address.with("ask", action.id()).href()}">${action.verb()}…<span class="vh"> <bdi>${Wording.shown(action.object())}</bdi></span></a>
 @else<form method="post" action="${address.href()}">
 @template.fields(action = action)
 @if(!action.input().isEmpty())<input name="${action.input()}" size="10" required placeholder="${action.object()}" aria-label="${action.object()}"> <button class="${size}">${action.verb()}</button>

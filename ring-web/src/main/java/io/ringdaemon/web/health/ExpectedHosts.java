@@ -46,12 +46,13 @@ public final class ExpectedHosts {
         .forEach(name -> hosts.putIfAbsent(name, host(name, "", DOWN, started, Instant.EPOCH)));
     now.members().forEach(member -> hosts.remove(member.name()));
     // A voter that hasn't answered is only known by its address, and may be one of the others.
-    List<String> addresses = hosts.values().stream().map(it -> withoutPort(it.addr())).toList();
+    List<String> addresses =
+        hosts.values().stream().map(it -> RingStatus.withoutPort(it.addr())).toList();
     now.rings().stream()
         .flatMap(ring -> ring.voters().stream())
         .filter(voter -> voter.node().isEmpty() && !voter.problem().isEmpty())
         .map(VoterStatus::address)
-        .filter(it -> !addresses.contains(withoutPort(it)) && !addresses.contains(""))
+        .filter(it -> !addresses.contains(RingStatus.withoutPort(it)) && !addresses.contains(""))
         .filter(it -> now.members().stream().noneMatch(member -> member.addr().equals(it)))
         .forEach(it -> hosts.putIfAbsent(it, host(it, it, DOWN, started, Instant.EPOCH)));
     return List.copyOf(hosts.values());
@@ -74,9 +75,5 @@ public final class ExpectedHosts {
       String name, String address, String state, Instant since, Instant lastContact) {
     return new MemberStatus(
         name, Instant.EPOCH, address, state, "", since, lastContact, "", Build.parse(""), false);
-  }
-
-  private static String withoutPort(String address) {
-    return address.replaceFirst(":\\d+$", "");
   }
 }
