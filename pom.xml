@@ -23,6 +23,7 @@
   <modules>
     <module>proto</module>
     <module>ring-core</module>
+    <module>ring-work</module>
     <module>ring-gossip</module>
     <module>ring-web</module>
     <module>ring-daemon</module>
@@ -114,6 +115,18 @@
       <dependency>
         <groupId>io.ringdaemon</groupId>
         <artifactId>ring-core</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.ringdaemon</groupId>
+        <artifactId>ring-work</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ringdaemon</groupId>
+        <artifactId>ring-work</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>

@@ -16,6 +16,10 @@
     </dependency>
     <dependency>
       <groupId>io.ringdaemon</groupId>
+      <artifactId>ring-work</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ringdaemon</groupId>
       <artifactId>ring-gossip</artifactId>
     </dependency>
     <dependency>
@@ -67,6 +71,12 @@
     <dependency>
       <groupId>io.ringdaemon</groupId>
       <artifactId>ring-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ringdaemon</groupId>
+      <artifactId>ring-work</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -67,6 +67,18 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- The simulation also runs locks, jobs and pools. -->
+    <dependency>
+      <groupId>io.ringdaemon</groupId>
+      <artifactId>ring-work</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ringdaemon</groupId>
+      <artifactId>ring-work</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>

@@ -28,7 +28,6 @@ public final class Bench {
     GROUPS.put("build", ChangeBench::build);
     GROUPS.put("whole", ChangeBench::whole);
     GROUPS.put("merge", ChangeBench::merge);
-    GROUPS.put("ha", HaBench::decisions);
   }
 
   private Bench() {}

@@ -8,12 +8,6 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
 import io.ringdaemon.lifecycle.TokenStore;
-import io.ringdaemon.lock.LockContext;
-import io.ringdaemon.lock.LockMember;
-import io.ringdaemon.lock.LockTable;
-import io.ringdaemon.lock.LockTableCodec;
-import io.ringdaemon.lock.LockView;
-import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.node.Courier;
@@ -22,13 +16,10 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingCodec;
 import io.ringdaemon.ring.AnnouncedHashes;
 import io.ringdaemon.ring.RingOptions;
-import io.ringdaemon.table.NoDisk;
-import io.ringdaemon.table.TableStore;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.token.HashFunction;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +33,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * Members of a ring whose stores tell each other every change, as gossip does, with locks and a
- * partition ring. Messages from node to node can be lost.
+ * Members of a ring whose stores tell each other every change, as gossip does, with a partition
+ * ring. Messages from node to node can be lost.
  */
 final class TestMembers {
   final VirtualTime time = new VirtualTime(1);
@@ -86,7 +77,6 @@ final class TestMembers {
     final VirtualTime.Node loop = time.node();
     final Map<String, Receiver> receivers = new HashMap<>();
     RingMember member;
-    LockMember locks;
     PartitionMember partitions;
     private final InMemoryKvStore memory = new InMemoryKvStore(loop.world());
     final FailingStore store = new FailingStore(memory);
@@ -151,20 +141,6 @@ final class TestMembers {
                   null,
                   Metrics.noop(),
                   event -> {}));
-      locks =
-          new LockMember(
-              new LockContext(
-                  loop.world(),
-                  new TableStore.Gossiped(store, this),
-                  new Key<>("locks", LockTableCodec.INSTANCE),
-                  self,
-                  1 << 20,
-                  new NoDisk<>(LockTable.EMPTY),
-                  SavedLocks.NONE,
-                  Optional.empty()),
-              member,
-              Metrics.noop(),
-              seen::add);
       partitions =
           new PartitionMember(
               loop.world(),
@@ -183,17 +159,13 @@ final class TestMembers {
               event -> {});
       share(new Key<>("ring", RingCodec.INSTANCE));
       share(new Key<>("ring/leader", LeaderRecordCodec.INSTANCE));
-      share(new Key<>("locks", LockTableCodec.INSTANCE));
       share(new Key<>("partitions", PartitionRingCodec.INSTANCE));
       beforeStart.accept(this);
       member.start();
       partitions.start();
     }
 
-    /** What the lock member told its listener. */
-    final List<LockView.Step> seen = new ArrayList<>();
-
-    private <V extends Mergeable<V>> void share(Key<V> key) {
+    <V extends Mergeable<V>> void share(Key<V> key) {
       memory.watch(
           key,
           value ->

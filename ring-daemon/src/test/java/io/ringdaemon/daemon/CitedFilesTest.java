@@ -34,6 +34,7 @@ class CitedFilesTest {
           ".ci",
           "proto/src",
           "ring-core/src",
+          "ring-work/src",
           "ring-gossip/src",
           "ring-web/src",
           "ring-daemon/src");

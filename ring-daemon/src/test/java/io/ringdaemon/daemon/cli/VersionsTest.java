@@ -37,6 +37,7 @@ class VersionsTest {
             "clients",
             "proto",
             "ring-core",
+            "ring-work",
             "ring-gossip",
             "ring-web",
             "ring-daemon")) {

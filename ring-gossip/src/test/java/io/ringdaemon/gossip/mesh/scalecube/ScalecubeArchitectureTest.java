@@ -20,7 +20,7 @@ class ScalecubeArchitectureTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {MAIN, "ring-core/src/main/java"})
+  @ValueSource(strings = {MAIN, "ring-core/src/main/java", "ring-work/src/main/java"})
   void nothingDeserializesObjects(String folder) throws IOException {
     assertThat(SourceFiles.containing(folder, "ObjectInput|\\bJdk[A-Z]")).isEmpty();
   }

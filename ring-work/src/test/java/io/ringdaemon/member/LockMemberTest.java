@@ -16,14 +16,15 @@ import org.junit.jupiter.api.Test;
 
 /** Commands of clients succeed although there is no leader for a moment, or its answer is lost. */
 class LockMemberTest {
-  private final TestMembers all = new TestMembers("a", "b");
+  private final TestLocks locks = new TestLocks("a", "b");
+  private final TestMembers all = locks.members;
 
-  private static CompletableFuture<Result<LockResult>> submit(
-      TestMembers.Node node, LockCommand command) {
+  private CompletableFuture<Result<LockResult>> submit(TestMembers.Node node, LockCommand command) {
     CompletableFuture<Result<LockResult>> answer = new CompletableFuture<>();
     node.loop.enter(
         () ->
-            node.locks
+            locks
+                .of(node)
                 .submit(command, "test")
                 .whenComplete(
                     (result, failure) -> {
@@ -123,7 +124,7 @@ class LockMemberTest {
   void aListenerHearsOfEachChange() {
     TestMembers.Node leader = all.leader();
     done(submit(leader, create("s")));
-    assertThat(leader.seen).hasSize(1);
-    assertThat(leader.seen.get(0).changed()).containsExactly("s/s");
+    assertThat(locks.seen.get(leader)).hasSize(1);
+    assertThat(locks.seen.get(leader).get(0).changed()).containsExactly("s/s");
   }
 }

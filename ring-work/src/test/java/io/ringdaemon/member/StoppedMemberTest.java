@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 class StoppedMemberTest {
   @Test
   void whatIsStoppedHasNoTimersWatchesOrReceivers() {
-    TestMembers all = new TestMembers("a", "b");
+    TestLocks locks = new TestLocks("a", "b");
+    TestMembers all = locks.members;
     TestMembers.Node node = all.leader();
     assertThat(node.store.watches).isPositive();
     assertThat(node.receivers).isNotEmpty();
@@ -17,7 +18,7 @@ class StoppedMemberTest {
     node.loop.enter(
         () -> {
           node.partitions.stop();
-          node.locks.stop();
+          locks.of(node).stop();
           node.member.leave().thenRun(node.member::stop);
         });
     all.time.runFor(Duration.ofMinutes(2));

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** What does a decision cost among 100,000 Prometheus pairs, and how much memory do they take? */
-final class HaBench {
+public final class HaBench {
   private static final int CLUSTERS = 100_000;
   private static final int PER_TENANT = 100;
 
@@ -31,7 +31,7 @@ final class HaBench {
 
   private HaBench() {}
 
-  static void decisions() {
+  public static void main(String[] args) {
     long before = usedMemory();
     HaTracker tracker =
         new HaTracker(

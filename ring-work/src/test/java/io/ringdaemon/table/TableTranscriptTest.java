@@ -49,7 +49,7 @@ class TableTranscriptTest {
         execute(line.substring(2).split(" ", -1));
       }
     }
-    Files.write(Files.createDirectories(ROOT.resolve("ring-core/target")).resolve(name), played);
+    Files.write(Files.createDirectories(ROOT.resolve("ring-work/target")).resolve(name), played);
 
     assertThat(played).containsExactlyElementsOf(written);
   }
