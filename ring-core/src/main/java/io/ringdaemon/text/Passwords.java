@@ -17,6 +17,9 @@ public final class Passwords {
 
   /** {@code rtsp://admin:secret@camera} becomes {@code rtsp://admin:***@camera}. */
   public static String masked(String text) {
+    if (text.indexOf('@') < 0 && text.indexOf('=') < 0) { // a search masks each name of a long list
+      return text;
+    }
     return PARAMETER.matcher(USER_INFO.matcher(text).replaceAll("$1***@")).replaceAll("$1***");
   }
 }

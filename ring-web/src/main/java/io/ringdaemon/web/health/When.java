@@ -7,15 +7,8 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 
-/**
- * A moment as pages show it, in UTC.
- *
- * @param age for how long something has lasted that began then
- * @param relative as in {@code 3 min ago} or {@code in 2 h}
- * @param clock time of day; with the date if that is more than a day away
- * @param machine RFC 3339
- */
-public record When(String age, String relative, String clock, String utc, String machine) {
+/** A moment, past or future, as pages and messages word it, in UTC. */
+public record When(Instant moment, Instant now) {
   private static final DateTimeFormatter UTC =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss 'UTC'").withZone(ZoneOffset.UTC);
   private static final DateTimeFormatter CLOCK =
@@ -24,13 +17,31 @@ public record When(String age, String relative, String clock, String utc, String
       DateTimeFormatter.ofPattern("MMM d, HH:mm", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
   public static When of(Instant moment, Instant now) {
-    Duration age = Duration.between(moment, now);
-    return new When(
-        Wording.age(age),
-        relative(age),
-        (age.toDays() != 0 ? DAY : CLOCK).format(moment),
-        UTC.format(moment),
-        moment.truncatedTo(ChronoUnit.SECONDS).toString());
+    return new When(moment, now);
+  }
+
+  /** For how long something has lasted that began then. */
+  public String age() {
+    return Wording.age(Duration.between(moment, now));
+  }
+
+  /** The time of day; with the date if that is more than a day away. */
+  public String clock() {
+    return (Duration.between(moment, now).toDays() != 0 ? DAY : CLOCK).format(moment);
+  }
+
+  public String utc() {
+    return UTC.format(moment);
+  }
+
+  /** By RFC 3339. */
+  public String machine() {
+    return moment.truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  /** As in {@code 3 min ago} or {@code in 2 h}. */
+  public String relative() {
+    return relative(Duration.between(moment, now));
   }
 
   /** A negative {@code age} is in the future. */
@@ -43,6 +54,6 @@ public record When(String age, String relative, String clock, String utc, String
   /** In a sentence: {@code 09:01:07 UTC (3 min ago)}. */
   public static String at(Instant moment, Instant now) {
     When when = of(moment, now);
-    return when.clock + " UTC (" + when.relative + ")";
+    return when.clock() + " UTC (" + when.relative() + ")";
   }
 }

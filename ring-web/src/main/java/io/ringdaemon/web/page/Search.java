@@ -22,6 +22,12 @@ final class Search {
   }
 
   boolean finds(String row) {
-    return words.stream().allMatch(row.toLowerCase(Locale.ROOT)::contains);
+    String text = row.toLowerCase(Locale.ROOT);
+    for (String word : words) {
+      if (!text.contains(word)) {
+        return false;
+      }
+    }
+    return true;
   }
 }

@@ -4,6 +4,7 @@ import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -119,6 +120,7 @@ public final class Table<T> {
   private final String empty;
   private final List<T> items;
   private final Map<Column, Function<T, Cell>> columns = new LinkedHashMap<>();
+  private final Map<Column, Function<T, String>> links = new HashMap<>(); // a search needs none
   private Function<T, List<Action>> actions = item -> List.of();
   private Predicate<T> warning = item -> false;
   private Function<T, String> keywords = item -> "";
@@ -144,9 +146,8 @@ public final class Table<T> {
   /** A column of links to other pages. */
   public Table<T> link(
       String column, Function<T, String> text, Function<T, String> note, Function<T, String> href) {
-    columns.put(
-        new Column(column, false),
-        item -> new Cell(text.apply(item), note.apply(item), href.apply(item), ""));
+    text(column, text, note);
+    links.put(new Column(column, false), href);
     return this;
   }
 
@@ -307,10 +308,15 @@ public final class Table<T> {
     return cell.note + "/" + cell.text;
   }
 
+  private Cell linked(Cell cell, Column column, T item) {
+    Function<T, String> href = links.get(column);
+    return href == null ? cell : new Cell(cell.text, cell.note, href.apply(item), "");
+  }
+
   private Row row(T item, boolean isCertain) {
     List<Cell> cells =
-        columns.values().stream()
-            .map(column -> column.apply(item))
+        columns.entrySet().stream()
+            .map(column -> linked(column.getValue().apply(item), column.getKey(), item))
             .map(cell -> isCertain ? cell : cell.uncertain())
             .toList();
     return new Row(
