@@ -4,12 +4,19 @@ import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Reads and compares the data of items as JSON (RFC 8259): the order of fields, spaces, escapes and
@@ -25,24 +32,18 @@ final class JsonData {
   /** A number with more zeros keeps its exponent as text. */
   private static final int MAX_ZEROS = 20;
 
-  private static final Pattern NUMBER =
-      Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d{1,4})?");
+  /** A longer one would make a number that takes much time and memory to write out. */
+  private static final Pattern LONG_EXPONENT = Pattern.compile("[eE][+-]?\\d{5}");
 
-  private enum Word {
-    TRUE,
-    FALSE,
-    NULL
-  }
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .disable(
+              TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES) // it would keep users' names
+          .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+          .build();
 
-  private static final Map<String, Word> WORDS =
-      Map.of("true", Word.TRUE, "false", Word.FALSE, "null", Word.NULL);
-
-  private final String text;
-  private int at;
-
-  private JsonData(String text) {
-    this.text = text;
-  }
+  private JsonData() {}
 
   /** Whether these are different texts with the same meaning. */
   static boolean isRespelled(ByteString one, ByteString other) {
@@ -74,124 +75,55 @@ final class JsonData {
    * Empty for any other value.
    */
   static Optional<String> scalar(Map<String, Object> fields, String name) {
-    Object value = name.isEmpty() ? Word.NULL : fields.getOrDefault(name, Word.NULL);
+    Object value =
+        name.isEmpty() ? JsonToken.VALUE_NULL : fields.getOrDefault(name, JsonToken.VALUE_NULL);
     if (value instanceof BigDecimal number) {
       return Optional.of(
           Math.abs(number.scale()) > MAX_ZEROS ? number.toString() : number.toPlainString());
     }
     return value instanceof String string
         ? Optional.of(string.strip())
-        : Optional.of("").filter(any -> value == Word.NULL);
+        : Optional.of("").filter(any -> value == JsonToken.VALUE_NULL);
   }
 
   /** A map, a list, or else the text itself. */
   private static Object meaning(String text) {
-    JsonData json = new JsonData(text);
-    try {
-      Object value = json.value(0);
-      json.skipSpaces();
-      return json.at == text.length() && (value instanceof Map || value instanceof List)
-          ? value
-          : text;
-    } catch (IllegalArgumentException notJson) {
+    try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), text)) {
+      JsonToken first = json.nextToken();
+      if (first == null || !first.isStructStart()) {
+        return text;
+      }
+      Object value = value(json);
+      return json.nextToken() == null ? value : text;
+    } catch (JacksonException notJson) {
       return text;
     }
   }
 
-  private Object value(int depth) {
-    require(depth < MAX_DEPTH);
-    if (takes('{')) {
+  /** The value that begins at the parser's token. True, false and null are their tokens. */
+  private static Object value(JsonParser json) {
+    JsonToken token = json.currentToken();
+    if (token == JsonToken.START_OBJECT) {
       Map<String, Object> fields = new HashMap<>();
-      while (!takes('}')) {
-        require((fields.isEmpty() || takes(',')) && takes('"'));
-        String name = string();
-        require(takes(':') && fields.put(name, value(depth + 1)) == null);
+      for (String name = json.nextName(); name != null; name = json.nextName()) {
+        json.nextToken();
+        fields.put(name, value(json));
       }
       return fields;
     }
-    if (takes('[')) {
+    if (token == JsonToken.START_ARRAY) {
       List<Object> values = new ArrayList<>();
-      while (!takes(']')) {
-        require(values.isEmpty() || takes(','));
-        values.add(value(depth + 1));
+      while (json.nextToken() != JsonToken.END_ARRAY) {
+        values.add(value(json));
       }
       return values;
     }
-    return takes('"') ? string() : wordOrNumber();
-  }
-
-  private Object wordOrNumber() {
-    for (Map.Entry<String, Word> word : WORDS.entrySet()) {
-      if (text.startsWith(word.getKey(), at)) {
-        at += word.getKey().length();
-        return word.getValue();
+    if (token.isNumeric()) {
+      if (LONG_EXPONENT.matcher(json.getString()).find()) {
+        throw new StreamReadException(json, "the exponent is too long");
       }
+      return json.getDecimalValue().stripTrailingZeros();
     }
-    Matcher number = NUMBER.matcher(text).region(at, text.length());
-    require(number.lookingAt());
-    at = number.end();
-    return new BigDecimal(number.group()).stripTrailingZeros();
-  }
-
-  /** After its first quote. */
-  private String string() {
-    int end = text.indexOf('"', at);
-    if (end >= 0 && isLiteral(end)) { // the usual case, and several times as fast
-      String literal = text.substring(at, end);
-      at = end + 1;
-      return literal;
-    }
-    StringBuilder string = new StringBuilder();
-    for (char c = next(); c != '"'; c = next()) {
-      require(c >= ' ');
-      string.append(c == '\\' ? escaped() : c);
-    }
-    return string.toString();
-  }
-
-  private boolean isLiteral(int end) {
-    for (int i = at; i < end; i++) {
-      char c = text.charAt(i);
-      if (c < ' ' || c == '\\') {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private char escaped() {
-    char c = next();
-    if (c == 'u') {
-      return (char) HexFormat.fromHexDigits("" + next() + next() + next() + next());
-    }
-    int known = "\"\\/bfnrt".indexOf(c);
-    require(known >= 0);
-    return "\"\\/\b\f\n\r\t".charAt(known);
-  }
-
-  private char next() {
-    require(at < text.length());
-    return text.charAt(at++);
-  }
-
-  private boolean takes(char token) {
-    skipSpaces();
-    boolean found = at < text.length() && text.charAt(at) == token;
-    at += found ? 1 : 0;
-    return found;
-  }
-
-  private void skipSpaces() {
-    while (at < text.length()
-        && text.charAt(at) <= ' '
-        && " \t\r\n".indexOf(text.charAt(at)) >= 0) {
-      at++;
-    }
-  }
-
-  private static void require(boolean valid) {
-    if (!valid) {
-      throw new IllegalArgumentException("not JSON");
-    }
+    return token == JsonToken.VALUE_STRING ? json.getString() : token;
   }
 }
