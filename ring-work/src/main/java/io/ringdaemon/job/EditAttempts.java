@@ -4,45 +4,69 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.internal.UnknownOutcomeException;
 import io.ringdaemon.job.JobCodec.LeaderRequest;
 import io.ringdaemon.member.LeaderCommands;
+import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobResult;
+import io.ringdaemon.table.Attempts;
 import io.ringdaemon.table.DiskWait;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
 /**
  * Sends a pause, resumption or removal to the leader until it is decided. Once an attempt may have
  * taken effect, later ones say so, and the leader refuses them if they {@linkplain
  * JobEdits#mayUndoOthers may undo another edit}. Confined to the loop.
- *
- * @param digestBefore of the job as this node has it before the first attempt
- * @param until elapsed nanoseconds
- * @param answer see {@link JobMember#submit}
  */
-record EditAttempts(
-    World world,
-    LeaderCommands<LeaderRequest, JobResult> commands,
-    long digestBefore,
-    long until,
-    CompletableFuture<JobResult> answer) {
+final class EditAttempts extends Attempts<Result<JobResult>> {
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  void send(JobRequest edit) {
-    send(edit, commands.retryId());
+  private final World world;
+  private final LeaderCommands<LeaderRequest, JobResult> commands;
+  private final JobRequest edit;
+  private final long digestBefore;
+  private final long until; // elapsed nanoseconds
+  private final CompletableFuture<JobResult> answer;
+
+  /**
+   * Prepares an edit.
+   *
+   * @param known the job as this node has it before the first attempt
+   * @param answer see {@link JobMember#submit}
+   */
+  EditAttempts(
+      World world,
+      LeaderCommands<LeaderRequest, JobResult> commands,
+      JobRequest edit,
+      Job known,
+      Duration wait,
+      CompletableFuture<JobResult> answer) {
+    super(world.loop(), commands::retryId);
+    this.world = world;
+    this.commands = commands;
+    this.edit = edit;
+    this.digestBefore = JobEdits.digest(known);
+    this.until = world.nanoTime() + wait.toNanos();
+    this.answer = answer;
   }
 
-  private void send(JobRequest edit, String id) {
-    if (!answer.isDone()) {
-      var unused =
-          commands
-              .submit(new LeaderRequest(edit), id, List.of(), "")
-              .exceptionally(EditAttempts::failed)
-              .thenAccept(result -> onResult(edit, id, result));
-    }
+  void submit() {
+    var unused = run().thenAccept(last -> report(last.answer().orElseThrow()));
+  }
+
+  @Override
+  protected CompletionStage<Result<JobResult>> send(String id) {
+    JobRequest sent = mayBeMade() ? edit.toBuilder().setDigestBefore(digestBefore).build() : edit;
+    return answer.isDone()
+        ? CompletableFuture.completedFuture(Result.refused("", "The client has gone"))
+        : commands
+            .submit(new LeaderRequest(sent), id, List.of(), "")
+            .exceptionally(EditAttempts::failed);
   }
 
   private static Result<JobResult> failed(Throwable failure) {
@@ -52,19 +76,26 @@ record EditAttempts(
         : Result.refused("", Failures.message(cause));
   }
 
-  private void onResult(JobRequest edit, String id, Result<JobResult> result) {
-    boolean mayBeMade = edit.hasDigestBefore() || result.outcome() == Result.Outcome.UNANSWERED;
-    if (result
-        .effect()
-        .filter(it -> !mayBeMade || it.getDecision() == JobResult.Decision.GRANTED)
-        .isPresent()) {
-      answer.complete(result.effect().orElseThrow());
-    } else if (result.effect().isEmpty() && until - world.nanoTime() > 0) {
-      JobRequest next = mayBeMade ? edit.toBuilder().setDigestBefore(digestBefore).build() : edit;
-      // The first repeat has the same ID, so that its leader refuses the original if that is late.
-      String nextId = mayBeMade && !edit.hasDigestBefore() ? id : commands.retryId();
-      world.loop().after(PAUSE, () -> send(next, nextId));
-    } else if (mayBeMade) {
+  @Override
+  protected boolean isUnknown(Attempt<Result<JobResult>> attempt) {
+    return attempt.answer().orElseThrow().outcome() == Result.Outcome.UNANSWERED;
+  }
+
+  @Override
+  protected Optional<Duration> pauseAfter(Attempt<Result<JobResult>> attempt) {
+    boolean isUndecided = attempt.answer().orElseThrow().effect().isEmpty();
+    return Optional.of(PAUSE)
+        .filter(any -> isUndecided && !answer.isDone() && until - world.nanoTime() > 0);
+  }
+
+  private void report(Result<JobResult> result) {
+    Optional<JobResult> certain =
+        result
+            .effect()
+            .filter(it -> !mayBeMade() || it.getDecision() == JobResult.Decision.GRANTED);
+    if (certain.isPresent()) {
+      answer.complete(certain.get());
+    } else if (mayBeMade()) {
       String cause =
           result.outcome() == Result.Outcome.REFUSED && result.why().startsWith(DiskWait.UNWRITABLE)
               ? result.why()

@@ -19,6 +19,7 @@ import io.ringdaemon.proto.SnapshotRequest;
 import io.ringdaemon.proto.SnapshotResult;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.snapshot.internal.SnapshotPort;
+import io.ringdaemon.table.Attempts;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.TableStore;
 import io.ringdaemon.table.internal.UndoneEdits;
@@ -286,53 +287,95 @@ public final class JobMember {
     if (run != null && request.getVerb() == Verb.RENEW && !request.getRun().getExiting()) {
       answer.complete(renew(run));
     } else if (JobEdits.isEdit(request)) {
-      new EditAttempts(
-              world,
-              commands,
-              JobEdits.digest(table.job(request.getName())),
-              world.nanoTime() + wait.toNanos(),
-              answer)
-          .send(request);
+      new EditAttempts(world, commands, request, table.job(request.getName()), wait, answer)
+          .submit();
     } else {
-      attempt(request, millis(), wait.toMillis(), answer);
+      new RunAttempts(request, wait.toMillis(), answer).submit();
     }
   }
 
-  private void attempt(
-      JobRequest first, long began, long wait, CompletableFuture<JobResult> answer) {
-    if (answer.isDone()) {
-      return;
+  /** Asks for a run, renews or ends it. The leader recognizes each repeat by the run's holder. */
+  private final class RunAttempts extends Attempts<JobResult> {
+    private final JobRequest first;
+    private final long began = millis();
+    private final long wait;
+    private final CompletableFuture<JobResult> answer;
+    private JobRequest request; // of the latest attempt
+    private long sent;
+
+    RunAttempts(JobRequest first, long wait, CompletableFuture<JobResult> answer) {
+      super(world.loop(), () -> "");
+      this.first = first;
+      this.request = first;
+      this.wait = wait;
+      this.answer = answer;
     }
-    long sent = millis();
-    JobRequest request = first.toBuilder().setWaited(first.getWaited() + sent - began).build();
-    knownAnswer(request)
-        .map(CompletableFuture::completedStage)
-        .orElseGet(() -> request.getVerb() == Verb.BEGIN ? begin(request, answer) : send(request))
-        .whenComplete(
-            (result, failure) -> {
-              JobRequest giveBack = givenBack.get(id(request));
-              if (giveBack != null && request.getVerb() == Verb.BEGIN) {
-                attempt(giveBack, millis(), TIME_TO_RECORD, new CompletableFuture<>());
-                answer.complete(
-                    JobRules.result(
-                        Decision.REFUSED, table.job(request.getName()), JobRules.GIVEN_BACK));
-              } else if ((failure != null || result.getDecision() == Decision.WAIT)
-                  && millis() - began < wait) {
-                world.loop().after(POLL, () -> attempt(first, began, wait, answer));
-              } else if (failure != null) {
-                answer.completeExceptionally(new TimeoutException(Failures.message(failure)));
-              } else if (result.getDecision() == Decision.GRANTED
-                  && (request.getVerb() == Verb.BEGIN || request.getVerb() == Verb.RENEW)
-                  && JobRules.isRunning(result.getJob())) {
-                LocalRun run = new LocalRun(request, result, sent, millis());
-                runs.put(id(request), run);
-                expire(id(request), run);
-                answer.complete(run.answer(member.drained(), millis()));
-              } else {
-                answer.complete(
-                    result.toBuilder().setLeaseLeft(LeaseTimes.LOCAL.toMillis()).build());
-              }
-            });
+
+    void submit() {
+      var unused = run().thenAccept(this::report);
+    }
+
+    @Override
+    protected CompletionStage<JobResult> send(String id) {
+      if (answer.isDone()) {
+        return CompletableFuture.failedStage(new CancellationException());
+      }
+      sent = millis();
+      request = first.toBuilder().setWaited(first.getWaited() + sent - began).build();
+      return knownAnswer(request)
+          .map(CompletableFuture::completedStage)
+          .orElseGet(
+              () ->
+                  request.getVerb() == Verb.BEGIN
+                      ? begin(request, answer)
+                      : JobMember.this.send(request));
+    }
+
+    @Override
+    protected boolean isUnknown(Attempt<JobResult> attempt) {
+      return attempt.failure().isPresent();
+    }
+
+    @Override
+    protected Optional<Duration> pauseAfter(Attempt<JobResult> attempt) {
+      boolean waits = attempt.answer().filter(it -> it.getDecision() != Decision.WAIT).isEmpty();
+      return Optional.of(POLL)
+          .filter(
+              any -> waits && !answer.isDone() && giveBack().isEmpty() && millis() - began < wait);
+    }
+
+    /** The end that the client has reported while it still asked to begin. */
+    private Optional<JobRequest> giveBack() {
+      return Optional.ofNullable(givenBack.get(id(first)))
+          .filter(any -> first.getVerb() == Verb.BEGIN);
+    }
+
+    private void report(Attempt<JobResult> last) {
+      if (giveBack().isPresent()) {
+        new RunAttempts(giveBack().orElseThrow(), TIME_TO_RECORD, new CompletableFuture<>())
+            .submit();
+        answer.complete(
+            JobRules.result(Decision.REFUSED, table.job(request.getName()), JobRules.GIVEN_BACK));
+      } else {
+        last.answer().ifPresent(this::onDecision);
+        last.failure()
+            .ifPresent(
+                it -> answer.completeExceptionally(new TimeoutException(Failures.message(it))));
+      }
+    }
+
+    private void onDecision(JobResult result) {
+      if (result.getDecision() == Decision.GRANTED
+          && (request.getVerb() == Verb.BEGIN || request.getVerb() == Verb.RENEW)
+          && JobRules.isRunning(result.getJob())) {
+        LocalRun run = new LocalRun(request, result, sent, millis());
+        runs.put(id(request), run);
+        expire(id(request), run);
+        answer.complete(run.answer(member.drained(), millis()));
+      } else {
+        answer.complete(result.toBuilder().setLeaseLeft(LeaseTimes.LOCAL.toMillis()).build());
+      }
+    }
   }
 
   /** Sends the request once the leader has been heard, unless its client has gone by then. */

@@ -12,15 +12,9 @@ import io.ringdaemon.proto.SnapshotRequest;
 import io.ringdaemon.proto.SnapshotResult;
 import io.ringdaemon.snapshot.internal.SnapshotPort;
 import io.ringdaemon.table.internal.ChunkingCourier;
-import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
-import io.ringdaemon.time.internal.Backoff;
-import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
@@ -30,17 +24,6 @@ import java.util.function.Consumer;
  * <p><b>Threading:</b> confined to the loop, except for methods that say otherwise.
  */
 public final class LockMember {
-  /** How long commands wait for a leader; as in Consul. */
-  private static final Duration HOLD = Duration.ofSeconds(7);
-
-  /**
-   * How long a new session waits for a leader that is slow to answer. Clients such as {@code consul
-   * lock} give up if it fails, and creating it again does no harm.
-   */
-  private static final Duration SESSION_HOLD = Duration.ofSeconds(30);
-
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration MAX_PAUSE = Duration.ofMillis(400);
 
   private final World world;
   private final LockKeeper keeper;
@@ -131,17 +114,9 @@ public final class LockMember {
    * the command was executed.
    */
   public CompletionStage<Result<LockResult>> submit(LockCommand command, String actor) {
-    CompletableFuture<Result<LockResult>> answer = new CompletableFuture<>();
     LockCommand once =
         command instanceof LockCommand.Transaction transaction ? identified(transaction) : command;
-    submit(
-        once,
-        commands.retryId(),
-        actor,
-        world.nanoTime(),
-        new Backoff(world.chance(), FIRST_PAUSE, MAX_PAUSE),
-        answer);
-    return answer;
+    return new LockAttempts(world, commands, once, actor).submit();
   }
 
   /**
@@ -153,43 +128,5 @@ public final class LockMember {
     return transaction.writes() && keeper.mode() != StrongTable.Mode.ADVISORY
         ? new LockCommand.Transaction(id, transaction.operations())
         : transaction.identified(id);
-  }
-
-  private void submit(
-      LockCommand command,
-      String id,
-      String actor,
-      long began,
-      Backoff pauses,
-      CompletableFuture<Result<LockResult>> answer) {
-    commands
-        .submit(command, id, List.of(), actor)
-        .whenComplete(
-            (result, failure) -> {
-              boolean again =
-                  failure == null ? result.outcome() == Result.Outcome.REFUSED : isTimeout(failure);
-              Duration hold =
-                  failure != null && command instanceof LockCommand.CreateSession
-                      ? SESSION_HOLD
-                      : HOLD;
-              long left = began + hold.toNanos() - world.nanoTime();
-              if (again && left > 0) {
-                // A leader that has executed it answers the same id with the same result.
-                String next = failure == null ? commands.retryId() : id;
-                world
-                    .loop()
-                    .after(
-                        Duration.ofNanos(Math.min(left, pauses.next().toNanos())),
-                        () -> submit(command, next, actor, began, pauses, answer));
-              } else if (failure == null) {
-                answer.complete(result);
-              } else {
-                answer.completeExceptionally(failure);
-              }
-            });
-  }
-
-  private static boolean isTimeout(Throwable failure) {
-    return Failures.unwrapped(failure) instanceof TimeoutException;
   }
 }

@@ -408,12 +408,13 @@ public final class PoolMember {
 
   private CompletionStage<PoolResult> attempt(
       PoolRequest request, long until, CompletableFuture<PoolResult> client) {
-    return new Attempts(
+    return new PoolAttempts(
             world,
             commands,
             table.pool(request.getPool()),
-            () -> millis() >= until || client.isDone())
-        .send(request);
+            () -> millis() >= until || client.isDone(),
+            request)
+        .submit();
   }
 
   /**
@@ -471,7 +472,7 @@ public final class PoolMember {
             result -> {
               boolean done = result.getDecision() == Decision.DONE;
               if (result.getDecision() == Decision.WAIT && millis() - renewal.arrived < PATIENCE) {
-                world.loop().after(Attempts.PAUSE, () -> ask(renewal, firstAsked));
+                world.loop().after(PoolAttempts.PAUSE, () -> ask(renewal, firstAsked));
               } else if (done
                   && result.getVersion() < renewal.lastChange()
                   && millis() - firstAsked < CATCH_UP_TIME) {
@@ -489,7 +490,7 @@ public final class PoolMember {
 
   /** Never fails. */
   private CompletionStage<PoolResult> send(PoolRequest request) {
-    return Attempts.once(commands, request, "");
+    return PoolAttempts.once(commands, request, "");
   }
 
   private long millis() {

@@ -1,6 +1,7 @@
 package io.ringdaemon.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.command.Result;
@@ -12,6 +13,7 @@ import io.ringdaemon.lock.Session;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 /** Commands of clients succeed although there is no leader for a moment, or its answer is lost. */
@@ -107,6 +109,19 @@ class LockMemberTest {
     LockResult result = done(release);
     assertThat(result.failures()).isEmpty();
     assertThat(result.repeated()).isTrue();
+  }
+
+  @Test
+  void aRefusalAfterALostAnswerLeavesTheOutcomeUnknown() {
+    TestMembers.Node leader = all.leader();
+    TestMembers.Node other = otherThan(leader);
+    CompletableFuture<Result<LockResult>> release = releaseWithoutAnswer(leader, other);
+    other.loop.enter(other.member::leave);
+    leader.loop.enter(leader.member::leave);
+    all.arrives = (from, topic) -> !topic.startsWith("change/");
+    all.time.runUntil(Duration.ofSeconds(10), release::isDone);
+
+    assertThatThrownBy(release::join).hasCauseInstanceOf(TimeoutException.class);
   }
 
   @Test

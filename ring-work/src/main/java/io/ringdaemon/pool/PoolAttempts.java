@@ -6,12 +6,13 @@ import io.ringdaemon.pool.PoolCodec.LeaderRequest;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
+import io.ringdaemon.table.Attempts;
 import io.ringdaemon.table.DiskWait;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
@@ -23,7 +24,7 @@ import java.util.function.BooleanSupplier;
  * recognize it by its {@link Receipts}. Unless that one succeeds, the outcome stays unknown.
  * Confined to the loop.
  */
-final class Attempts {
+final class PoolAttempts extends Attempts<PoolResult> {
   static final Duration PAUSE = Duration.ofMillis(250);
 
   private static final PoolResult UNKNOWN =
@@ -34,52 +35,52 @@ final class Attempts {
           .setUnknown(true)
           .build();
 
-  private final World world;
   private final LeaderCommands<LeaderRequest, PoolResult> commands;
   private final BooleanSupplier givesUp;
   private final long receiptsBefore;
+  private final PoolRequest request;
 
   /** {@code known}: the pool as this node has it before the first attempt. */
-  Attempts(
+  PoolAttempts(
       World world,
       LeaderCommands<LeaderRequest, PoolResult> commands,
       Pool known,
-      BooleanSupplier givesUp) {
-    this.world = world;
+      BooleanSupplier givesUp,
+      PoolRequest request) {
+    super(world.loop(), commands::retryId);
     this.commands = commands;
     this.givesUp = givesUp;
     this.receiptsBefore = Receipts.digest(known);
+    this.request = request;
   }
 
   /** Never fails. */
-  CompletionStage<PoolResult> send(PoolRequest request) {
-    return send(request, commands.retryId());
+  CompletionStage<PoolResult> submit() {
+    return run()
+        .thenApply(last -> last.answer().orElseThrow())
+        .thenApply(it -> mayBeMade() && it.getDecision() != Decision.DONE ? unknownAfter(it) : it);
   }
 
-  private CompletionStage<PoolResult> send(PoolRequest request, String id) {
-    return once(commands, request, id)
-        .thenCompose(
-            result -> {
-              boolean mayBeMade = result.getUnknown() || request.hasReceiptsBefore();
-              if (result.getDecision() != Decision.WAIT
-                  || givesUp.getAsBoolean()
-                  || (mayBeMade && request.getEditId() == 0)) {
-                return CompletableFuture.completedFuture(
-                    mayBeMade && result.getDecision() != Decision.DONE
-                        ? unknownAfter(result)
-                        : result);
-              }
-              PoolRequest next =
-                  mayBeMade
-                      ? request.toBuilder().setReceiptsBefore(receiptsBefore).build()
-                      : request;
-              // The first repeat has the same ID, so that its leader refuses the original if that
-              // is late.
-              String nextId = mayBeMade && !request.hasReceiptsBefore() ? id : commands.retryId();
-              CompletableFuture<Void> pause = new CompletableFuture<>();
-              world.loop().after(PAUSE, () -> pause.complete(null));
-              return pause.thenCompose(over -> send(next, nextId));
-            });
+  @Override
+  protected CompletionStage<PoolResult> send(String id) {
+    return once(
+        commands,
+        mayBeMade() ? request.toBuilder().setReceiptsBefore(receiptsBefore).build() : request,
+        id);
+  }
+
+  @Override
+  protected boolean isUnknown(Attempt<PoolResult> attempt) {
+    return attempt.answer().orElseThrow().getUnknown();
+  }
+
+  @Override
+  protected Optional<Duration> pauseAfter(Attempt<PoolResult> attempt) {
+    boolean isLast =
+        attempt.answer().orElseThrow().getDecision() != Decision.WAIT
+            || givesUp.getAsBoolean()
+            || (mayBeMade() && request.getEditId() == 0);
+    return isLast ? Optional.empty() : Optional.of(PAUSE);
   }
 
   private static PoolResult unknownAfter(PoolResult last) {
