@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.change.Change;
+import io.ringdaemon.daemon.runtime.OpenQuestions;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.node.Courier;
@@ -46,7 +47,12 @@ final class ForgetCheck {
   private final Mesh mesh;
   private final Courier courier;
   private final Function<String, Optional<Ring>> rings;
-  private final Map<Long, Question> open = new LinkedHashMap<>();
+
+  /**
+   * An answer has the instances that a node still shows; it is empty if the node lacks the ring.
+   */
+  private final OpenQuestions<Long, Optional<List<String>>> open;
+
   private long questions;
 
   ForgetCheck(World world, Mesh mesh, Courier courier, Function<String, Optional<Ring>> rings) {
@@ -54,83 +60,50 @@ final class ForgetCheck {
     this.mesh = mesh;
     this.courier = courier;
     this.rings = rings;
+    this.open = new OpenQuestions<>(world.loop(), LIMIT, PAUSE);
     courier.receive(TOPIC, this::received);
   }
 
   /** What every reachable peer says, by name; those without that ring are left out. */
   CompletionStage<List<Sighting>> gone(String ring, List<String> ids) {
-    Question question = new Question(++questions, ring, ids);
-    open.put(question.number, question);
-    question.ask();
-    return question.answer;
-  }
-
-  private final class Question {
-    private final long number;
-    private final byte[] message;
-    private final long began = world.nanoTime();
-    private final Map<NodeLife, Sighting> peers = new LinkedHashMap<>();
-    private final CompletableFuture<List<Sighting>> answer = new CompletableFuture<>();
-
-    Question(long number, String ring, List<String> ids) {
-      this.number = number;
-      this.message =
-          written(
-              out -> {
-                out.writeByte(ASK);
-                out.writeLong(number);
-                out.writeUTF(ring);
-                out.writeInt(ids.size());
-                for (String id : ids) {
-                  out.writeUTF(id);
-                }
-              });
-      mesh.peers().stream()
-          .filter(peer -> peer.state().reachable())
-          .map(Peer::id)
-          .forEach(id -> peers.put(id, new Sighting(id.name(), false, List.of(), LIMIT)));
+    long number = ++questions;
+    long began = world.nanoTime();
+    byte[] message =
+        written(
+            out -> {
+              out.writeByte(ASK);
+              out.writeLong(number);
+              out.writeUTF(ring);
+              out.writeInt(ids.size());
+              for (String id : ids) {
+                out.writeUTF(id);
+              }
+            });
+    Map<NodeLife, Sighting> peers = new LinkedHashMap<>();
+    mesh.peers().stream()
+        .filter(peer -> peer.state().reachable())
+        .map(Peer::id)
+        .forEach(id -> peers.put(id, new Sighting(id.name(), false, List.of(), LIMIT)));
+    if (peers.isEmpty()) {
+      return CompletableFuture.completedFuture(List.of());
     }
-
-    /** Asks whoever has not said that all are gone, and again in a while. */
-    void ask() {
-      if (peers.values().stream().allMatch(Sighting::gone) || elapsed().compareTo(LIMIT) >= 0) {
-        open.remove(number);
-        answer.complete(List.copyOf(peers.values()));
-        return;
-      }
-      peers.forEach(
-          (id, last) -> {
-            if (!last.gone()) {
-              courier.send(id, TOPIC, message);
-            }
-          });
-      world
-          .loop()
-          .after(
-              PAUSE,
-              () -> {
-                if (!answer.isDone()) {
-                  ask();
-                }
-              });
-    }
-
-    void answered(NodeLife from, int count, List<String> still) {
-      if (count == NO_SUCH_RING) {
-        peers.remove(from);
-      } else {
-        peers.computeIfPresent(
-            from,
-            (id, last) -> last.gone() ? last : new Sighting(id.name(), true, still, elapsed()));
-      }
-      if (peers.values().stream().allMatch(Sighting::gone)) {
-        ask(); // ends it
-      }
-    }
-
-    private Duration elapsed() {
-      return Duration.ofNanos(world.nanoTime() - began);
-    }
+    return open.ask(
+            number,
+            () ->
+                peers.entrySet().stream()
+                    .filter(it -> !it.getValue().gone())
+                    .forEach(it -> courier.send(it.getKey(), TOPIC, message)),
+            (from, still) -> {
+              Duration after = Duration.ofNanos(world.nanoTime() - began);
+              peers.computeIfPresent(
+                  from,
+                  (id, last) ->
+                      last.gone()
+                          ? last
+                          : still.map(it -> new Sighting(id.name(), true, it, after)).orElse(null));
+              return peers.values().stream().allMatch(Sighting::gone);
+            })
+        .thenApply(any -> List.copyOf(peers.values()));
   }
 
   private void received(NodeLife from, byte[] message) {
@@ -144,10 +117,7 @@ final class ForgetCheck {
       } else if (kind == ANSWER) {
         int count = in.readInt();
         List<String> still = ids(in, Math.max(0, count));
-        Question question = open.get(number);
-        if (question != null) {
-          question.answered(from, count, still);
-        }
+        open.onAnswer(number, from, Optional.of(still).filter(any -> count != NO_SUCH_RING));
       }
     } catch (IOException unreadable) {
       LOG.log(

@@ -45,7 +45,7 @@ final class Maintenance {
   private final KvStore store;
   private final Key<Absences> key;
   private final CheckedLines file;
-  private final Questions questions;
+  private final NumberedQuestions questions;
   private volatile Absences known;
 
   /** {@code saved}: what {@code file} has. */
@@ -60,7 +60,7 @@ final class Maintenance {
     this.file = file;
     this.known = saved;
     this.questions =
-        new Questions(node.world(), gossip.store().courier(), "maintenance", this::witness);
+        new NumberedQuestions(node.world(), gossip.store().courier(), "maintenance", this::witness);
     if (isGossiped() && !saved.isEmpty()) {
       var unused = merge(saved);
     }

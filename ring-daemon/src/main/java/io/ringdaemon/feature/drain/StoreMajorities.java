@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> one check at a time.
  */
 final class StoreMajorities {
-  private static final Duration LIMIT = Questions.LIMIT.minusMillis(500);
+  private static final Duration LIMIT = NumberedQuestions.LIMIT.minusMillis(500);
 
   private final Loop loop;
   private final List<EtcdStore> etcds;

@@ -3,6 +3,7 @@ package io.ringdaemon.feature.jobs;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.ValueFile;
 import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.runtime.OpenQuestions;
 import io.ringdaemon.job.KeptErrors;
 import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.node.Courier;
@@ -13,8 +14,6 @@ import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.http.HttpProblem;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,13 +35,14 @@ final class JobErrors {
   private final String self;
   private final Optional<ValueFile<KeptErrors>> file;
   private final Optional<Courier> courier;
-  private final Map<Long, CompletableFuture<String>> asked = new HashMap<>();
+  private final OpenQuestions<Long, String> asked;
   private KeptErrors kept;
 
   /** Reads the file, so it blocks. */
   JobErrors(World world, String self, Optional<DataDir> dir, Optional<Courier> courier) {
     this.world = world;
     this.self = self;
+    this.asked = new OpenQuestions<>(world.loop(), WAIT, WAIT);
     this.courier = courier;
     this.file =
         dir.map(
@@ -107,21 +107,14 @@ final class JobErrors {
       return;
     }
     long id = world.chance().nextLong();
-    asked.put(id, text);
-    send(
-        host.get(),
+    JobErrorMessage.Builder question =
         JobErrorMessage.newBuilder()
             .setId(id)
-            .setAsk(JobError.newBuilder().setName(job.name()).setHolder(run.getHolder())));
-    world
-        .loop()
-        .after(
-            WAIT,
-            () -> {
-              if (asked.remove(id) != null) {
-                text.completeExceptionally(elsewhere(job, run, "doesn't answer"));
-              }
-            });
+            .setAsk(JobError.newBuilder().setName(job.name()).setHolder(run.getHolder()));
+    var unused =
+        asked
+            .ask(id, () -> send(host.get(), question), (from, answer) -> text.complete(answer))
+            .thenRun(() -> text.completeExceptionally(elsewhere(job, run, "doesn't answer")));
   }
 
   private static HttpProblem elsewhere(JobView job, JobRun run, String why) {
@@ -137,8 +130,7 @@ final class JobErrors {
       String text = kept.of(message.getAsk().getName(), message.getAsk().getHolder());
       send(from, JobErrorMessage.newBuilder().setId(message.getId()).setText(text));
     } else {
-      Optional.ofNullable(asked.remove(message.getId()))
-          .ifPresent(it -> it.complete(KeptErrors.tail(message.getText())));
+      asked.onAnswer(message.getId(), from, KeptErrors.tail(message.getText()));
     }
   }
 

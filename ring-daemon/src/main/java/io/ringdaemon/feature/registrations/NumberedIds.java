@@ -3,6 +3,7 @@ package io.ringdaemon.feature.registrations;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringdaemon.collect.BoundedMap;
+import io.ringdaemon.daemon.runtime.OpenQuestions;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.World;
@@ -52,12 +53,15 @@ final class NumberedIds {
   private final Supplier<NodeLife> arbiter;
   private final Optional<Pattern> numbered;
   private final Map<String, Reservation> reservations = BoundedMap.lru(MAX_RESERVATIONS);
-  private final Map<String, CompletableFuture<Boolean>> questions = new HashMap<>();
+  private final Map<String, CompletableFuture<Boolean>> answers =
+      new HashMap<>(); // that are awaited
+  private final OpenQuestions<String, Boolean> questions;
 
   NumberedIds(World world, Courier courier, Supplier<NodeLife> arbiter, Optional<String> hostName) {
     this.world = world;
     this.courier = courier;
     this.arbiter = arbiter;
+    this.questions = new OpenQuestions<>(world.loop(), MAX_WAIT, REPEAT);
     this.numbered = hostName.map(host -> Pattern.compile(Pattern.quote(host) + "-\\d{1,3}"));
     courier.receive(TOPIC, this::received);
   }
@@ -68,12 +72,29 @@ final class NumberedIds {
       return CompletableFuture.completedFuture(true);
     }
     String name = ring + "/" + id;
-    CompletableFuture<Boolean> answer = questions.get(name);
-    if (answer == null) {
-      answer = new CompletableFuture<>();
-      questions.put(name, answer);
-      ask(name, answer, world.nanoTime());
+    CompletableFuture<Boolean> shared = answers.get(name);
+    if (shared != null) {
+      return shared;
     }
+    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    answers.put(name, answer);
+    var unused =
+        questions
+            .ask(
+                name,
+                () -> send(arbiter.get(), RESERVE, name),
+                (from, reserved) -> conclude(name, reserved))
+            .thenAccept(
+                isAnswered -> {
+                  if (!isAnswered) {
+                    LOG.log(
+                        Level.INFO,
+                        "{0} is given out without a reservation, because {1} hasn''t answered",
+                        name,
+                        arbiter.get().name());
+                    conclude(name, true);
+                  }
+                });
     return answer;
   }
 
@@ -88,25 +109,9 @@ final class NumberedIds {
     return numbered.filter(pattern -> pattern.matcher(id).matches()).isPresent();
   }
 
-  private void ask(String name, CompletableFuture<Boolean> answer, long began) {
-    if (answer.isDone()) {
-      return;
-    }
-    if (world.nanoTime() - began >= MAX_WAIT.toNanos()) {
-      LOG.log(
-          Level.INFO,
-          "{0} is given out without a reservation, because {1} hasn''t answered",
-          name,
-          arbiter.get().name());
-      onAnswer(name, true);
-    } else {
-      world.loop().after(REPEAT, () -> ask(name, answer, began));
-      send(arbiter.get(), RESERVE, name);
-    }
-  }
-
-  private void onAnswer(String name, boolean reserved) {
-    Optional.ofNullable(questions.remove(name)).ifPresent(answer -> answer.complete(reserved));
+  private boolean conclude(String name, boolean reserved) {
+    Optional.ofNullable(answers.remove(name)).ifPresent(answer -> answer.complete(reserved));
+    return true;
   }
 
   private void send(NodeLife to, char kind, String name) {
@@ -124,8 +129,8 @@ final class NumberedIds {
       case FREE ->
           reservations.computeIfPresent(
               name, (any, held) -> held.node.equals(from.name()) ? null : held);
-      case YES -> onAnswer(name, true);
-      case NO -> onAnswer(name, false);
+      case YES -> questions.onAnswer(name, from, true);
+      case NO -> questions.onAnswer(name, from, false);
       default -> LOG.log(Level.DEBUG, "{0} has sent a newer message about an ID", from.name());
     }
   }

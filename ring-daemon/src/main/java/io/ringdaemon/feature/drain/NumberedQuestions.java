@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.drain;
 
+import io.ringdaemon.daemon.runtime.OpenQuestions;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
@@ -7,14 +8,11 @@ import io.ringdaemon.time.World;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -24,17 +22,17 @@ import java.util.function.Predicate;
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> a question is open for {@link #LIMIT}.
  */
-final class Questions {
+final class NumberedQuestions {
   static final Duration LIMIT = Duration.ofSeconds(3);
   private static final int HEAD = 1 + Long.BYTES;
 
   private final World world;
   private final Courier courier;
   private final String topic;
-  private final Map<Long, BiConsumer<NodeLife, byte[]>> open = new HashMap<>();
+  private final OpenQuestions<Long, byte[]> open;
 
   /** {@code answerer} gets the body of a question. If its stage fails, there is no answer. */
-  Questions(
+  NumberedQuestions(
       World world,
       Courier courier,
       String topic,
@@ -42,6 +40,7 @@ final class Questions {
     this.world = world;
     this.courier = courier;
     this.topic = topic;
+    this.open = new OpenQuestions<>(world.loop(), LIMIT, LIMIT);
     courier.receive(
         topic,
         (from, message) -> {
@@ -52,8 +51,8 @@ final class Questions {
           byte[] body = Arrays.copyOfRange(message, HEAD, message.length);
           if (message[0] == 'Q') {
             var unused = answerer.apply(body).thenAccept(answer -> send(from, 'A', number, answer));
-          } else if (open.containsKey(number)) {
-            open.get(number).accept(from, body);
+          } else {
+            open.onAnswer(number, from, body);
           }
         });
   }
@@ -72,23 +71,14 @@ final class Questions {
       Function<byte[], T> decoder,
       Predicate<Set<String>> enough) {
     Map<String, T> answers = new TreeMap<>();
-    CompletableFuture<Map<String, T>> done = new CompletableFuture<>();
     long number = world.chance().nextLong();
-    Runnable end =
-        () -> {
-          open.remove(number);
-          done.complete(answers);
-        };
-    open.put(
-        number,
-        (from, answer) -> {
-          answers.put(from.name(), decoder.apply(answer));
-          if (enough.test(answers.keySet())) {
-            end.run();
-          }
-        });
-    world.loop().after(LIMIT, end);
-    nodes.forEach(it -> send(it, 'Q', number, body));
-    return done;
+    return open.ask(
+            number,
+            () -> nodes.forEach(it -> send(it, 'Q', number, body)),
+            (from, answer) -> {
+              answers.put(from.name(), decoder.apply(answer));
+              return enough.test(answers.keySet());
+            })
+        .thenApply(any -> answers);
   }
 }
