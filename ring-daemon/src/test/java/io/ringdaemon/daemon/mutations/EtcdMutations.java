@@ -95,6 +95,12 @@ final class EtcdMutations {
               ".filter(any -> false)",
               CLUSTERS_TEST),
           new Mutation(
+              "etcd: a peer that disagrees doesn't restart the wait",
+              GUARD,
+              "disagreeing(others).isEmpty() ? waited.plus(step) : Duration.ZERO",
+              "waited.plus(step)",
+              CLUSTERS_TEST),
+          new Mutation(
               "etcd: a renewal counts as a sign of life",
               TRUST,
               "if (header.revision == 0) {",
