@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  *       answers are refused until it has been silent for {@link #SILENCE}.
  * </ul>
  *
- * <p>An answer without an ID, as from a proxy, is always believed.
+ * <p>An answer without an ID, as from a proxy, changes nothing about what is known of its address.
  *
  * <p><b>Threading:</b> any thread, because each answer is checked where it arrives. <b>Bounds:</b>
  * one entry for each address.
@@ -52,7 +52,8 @@ public final class ClusterTrust {
   /**
    * What the header of an answer says.
    *
-   * @param revision 0 unless the answer is linearizable
+   * @param revision one that the cluster has reached, or 0. Only that of a linearizable answer may
+   *     be lower than one that was known before the request
    */
   public record Header(long cluster, long revision) {}
 
@@ -114,7 +115,6 @@ public final class ClusterTrust {
   /** {@code knownBefore}: what {@link #revision} returned before the request was sent. */
   public synchronized void onAnswer(String address, Header header, long knownBefore) {
     if (header.cluster == NONE) {
-      sightings.remove(address);
       return;
     }
     long now = nanoTime.getAsLong();

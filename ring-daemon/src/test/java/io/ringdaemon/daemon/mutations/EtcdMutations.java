@@ -13,6 +13,7 @@ final class EtcdMutations {
   private static final String RULE_TEST = "daemon.runtime.HistoryRuleTest";
   private static final String TRUST_TEST = "store.etcd.ClusterTrustTest";
   private static final String CLUSTERS_TEST = "daemon.runtime.EtcdClustersTest";
+  private static final String LOGIN_TEST = "store.etcd.client.EtcdLoginTest";
 
   static final List<Mutation> ALL =
       List.of(
@@ -193,9 +194,21 @@ final class EtcdMutations {
           new Mutation(
               "etcd: a member with accounts is never identified",
               CLIENT + "EtcdMember.java",
-              "new Identification(done).start(options);",
+              "new Identification(local -> check.accept(local, checked)).start(options);",
               "done.accept(Optional.of(NO_HEADER));",
               "store.etcd.client.EtcdEndpointsTest#aMemberOfAnotherClusterIsNamedAndGetsNoWrite"),
+          new Mutation(
+              "etcd: a follower's own revision counts as linearizable",
+              CLIENT + "EtcdMembers.java",
+              "looksBehind ? new Header(local.cluster(), 0) : local",
+              "local",
+              LOGIN_TEST + "#aFollowerThatLagsBehindABalancerIsNoOtherHistory"),
+          new Mutation(
+              "etcd: a token outlasts a restart of its member",
+              CLIENT + "EtcdLogin.java",
+              "members.mayHaveRestartedSince(givenAt)",
+              "false",
+              LOGIN_TEST + "#noRequestIsHeldAfterARestoreThatKeepsTheRevision"),
           new Mutation(
               "etcd: a watch stays at a member that hangs",
               CLIENT + "EtcdMembers.java",

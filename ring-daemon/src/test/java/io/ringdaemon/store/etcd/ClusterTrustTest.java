@@ -143,6 +143,16 @@ class ClusterTrustTest {
   }
 
   @Test
+  void anAnswerWithoutAnIdDoesNotEndARefusal() {
+    answer("proxy", OLD, 100);
+    answer("proxy", OLD, 50);
+    answer("proxy", ClusterTrust.NONE, 0);
+
+    assertThat(trust.refusalOf("proxy")).isPresent();
+    assertThat(trust.successor()).hasValue(OLD);
+  }
+
+  @Test
   void aProxyThatGivesNoIdIsBelieved() {
     answer("proxy", ClusterTrust.NONE, 10);
 

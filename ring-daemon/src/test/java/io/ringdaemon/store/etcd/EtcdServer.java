@@ -107,6 +107,20 @@ public final class EtcdServer extends RealServer {
         "snapshot", "save", file.toString(), "--user=" + (user.isEmpty() ? "" : user + ":" + user));
   }
 
+  /** Starts a server with this one's cluster ID and present data. Later changes don't reach it. */
+  public EtcdServer startCopy(Path folder) throws IOException, InterruptedException {
+    EtcdServer copy = new EtcdServer(folder, scheme, options);
+    stop();
+    try (var files = Files.walk(data())) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.data().resolve(data().relativize(file)));
+      }
+    }
+    start();
+    copy.start();
+    return copy;
+  }
+
   /** Starts etcd's grpc-proxy before this server. */
   public EtcdServer startProxy(Path folder) throws IOException {
     EtcdServer proxy = new EtcdServer(folder, "http", List.of());

@@ -2,6 +2,7 @@ package io.ringdaemon.store.etcd.client;
 
 import com.google.protobuf.Message;
 import io.etcd.jetcd.api.AuthenticateRequest;
+import io.etcd.jetcd.api.AuthenticateResponse;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
@@ -120,12 +121,16 @@ final class EtcdCall<Q, A> extends ClientCall<Q, A> {
     return Status.UNAVAILABLE.withDescription(text).withCause(new IllegalStateException(text));
   }
 
-  /** Every answer of etcd has a header. Only reads and writes of keys are linearizable. */
+  /**
+   * Every answer of etcd has a header. Only reads and writes of keys are linearizable, and logins,
+   * which go through the Raft log.
+   */
   private Header headerOf(Object answer) {
     Message message = (Message) answer;
     var header =
         (ResponseHeader) message.getField(message.getDescriptorForType().findFieldByName("header"));
     return KVGrpc.SERVICE_NAME.equals(method.getServiceName())
+            || answer instanceof AuthenticateResponse
         ? EtcdMember.linearizable(header)
         : new Header(header.getClusterId(), 0);
   }

@@ -1,9 +1,8 @@
 package io.ringdaemon.store.etcd.client;
 
 import io.etcd.jetcd.api.AuthGrpc;
-import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.AuthenticateResponse;
-import io.etcd.jetcd.support.Errors;
+import io.etcd.jetcd.api.KVGrpc;
 import io.grpc.CallCredentials;
 import io.grpc.CallCredentials.MetadataApplier;
 import io.grpc.CallOptions;
@@ -32,6 +31,10 @@ import java.util.concurrent.Executor;
  * <p>A login gets much more time than a request. Until etcd has accepted a token, the pauses
  * between logins double. Calls fail at once during a pause, with the last cause.
  *
+ * <p>etcd's default tokens contain a Raft index, and etcd holds a request until it has reached that
+ * index. A restore resets the index, also if it raises the revision. So a token is given up when
+ * the history changes, when the member may have restarted, and when etcd holds its requests.
+ *
  * <p>If etcd has no authentication, calls go without a token until it refuses one. So
  * authentication can be turned on and off at any time.
  *
@@ -41,7 +44,7 @@ import java.util.concurrent.Executor;
 final class EtcdLogin implements ClientInterceptor {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-  private static final String NO_USER = "user name is empty";
+  static final String NO_USER = "user name is empty";
 
   /** jetcd repeats a request after this answer. */
   private static final Status EXPIRED =
@@ -61,9 +64,10 @@ final class EtcdLogin implements ClientInterceptor {
   private final Duration maxWait;
 
   private final Map<MetadataApplier, Credentials> waiting = new LinkedHashMap<>();
-  private String password;
   private String token = ""; // empty without one
   private long history; // in which the token was given
+  private long givenAt;
+  private long acceptedAt; // when the token was given, or last used to read or write keys
   private boolean isAuthenticationOff;
   private boolean loggingIn;
   private String lastFailure = "";
@@ -73,13 +77,18 @@ final class EtcdLogin implements ClientInterceptor {
   EtcdLogin(EtcdConfig config, EtcdMembers members) {
     this.members = members;
     this.user = config.username();
-    this.password = config.password();
     this.maxWait = config.requestTimeout().multipliedBy(3).dividedBy(4);
   }
 
   /** Those of one call. gRPC asks for them once it has a connection. */
   private final class Credentials extends CallCredentials {
+    private final boolean isForKeys; // etcd may renew a lease without a look at the token
     private String sent = "";
+    private long sentAt;
+
+    private Credentials(MethodDescriptor<?, ?> method) {
+      this.isForKeys = KVGrpc.SERVICE_NAME.equals(method.getServiceName());
+    }
 
     @Override
     public void applyRequestMetadata(RequestInfo request, Executor unused, MetadataApplier call) {
@@ -90,7 +99,7 @@ final class EtcdLogin implements ClientInterceptor {
   @Override
   public <Q, A> ClientCall<Q, A> interceptCall(
       MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-    Credentials credentials = new Credentials();
+    Credentials credentials = new Credentials(method);
     return new SimpleForwardingClientCall<>(
         members.interceptCall(method, options.withCallCredentials(credentials), next)) {
       @Override
@@ -105,8 +114,8 @@ final class EtcdLogin implements ClientInterceptor {
     return new SimpleForwardingClientCallListener<>(listener) {
       @Override
       public void onClose(Status status, Metadata trailers) {
-        members.execute(() -> onAnswer(credentials.sent, status));
-        super.onClose(says(status, NO_USER) ? EXPIRED : status, trailers);
+        members.execute(() -> onAnswer(credentials, status));
+        super.onClose(says(status, NO_USER) || hasExpired(status) ? EXPIRED : status, trailers);
       }
     };
   }
@@ -115,19 +124,24 @@ final class EtcdLogin implements ClientInterceptor {
   void usePassword(String next) {
     members.execute(
         () -> {
-          password = next;
+          members.usePassword(next);
           endPauses();
         });
   }
 
   private void provide(Credentials credentials, MetadataApplier call) {
     if (history != members.history()) {
-      token = ""; // a restored etcd would wait for ever until it has caught up with this token
+      history = members.history();
+      token = "";
+      endPauses(); // logins have failed while that history was refused
+    } else if (members.mayHaveRestartedSince(givenAt)) {
+      token = "";
     }
     if (!token.isEmpty()) {
       Metadata headers = new Metadata();
       headers.put(TOKEN, token);
       credentials.sent = token;
+      credentials.sentAt = System.nanoTime();
       call.apply(headers);
     } else if (isAuthenticationOff) {
       call.apply(new Metadata());
@@ -166,6 +180,8 @@ final class EtcdLogin implements ClientInterceptor {
           public void onMessage(AuthenticateResponse answer) {
             token = answer.getToken();
             history = members.history();
+            givenAt = System.nanoTime();
+            acceptedAt = givenAt;
           }
 
           @Override
@@ -174,7 +190,7 @@ final class EtcdLogin implements ClientInterceptor {
           }
         },
         new Metadata());
-    call.sendMessage(AuthenticateRequest.newBuilder().setName(user).setPassword(password).build());
+    call.sendMessage(members.account());
   }
 
   private void onLogin(Status status) {
@@ -196,21 +212,42 @@ final class EtcdLogin implements ClientInterceptor {
   }
 
   /** jetcd repeats a request whose token has expired. */
-  private void onAnswer(String sent, Status status) {
+  private void onAnswer(Credentials call, Status status) {
     // Without a token, etcd takes the user's name from a client certificate, if there is one.
     if (isAuthenticationOff
         && (says(status, NO_USER) || status.getCode() == Status.Code.PERMISSION_DENIED)) {
       isAuthenticationOff = false;
       endPauses();
     }
-    if (sent.isEmpty() || !sent.equals(token)) {
+    if (call.sent.isEmpty() || !call.sent.equals(token)) {
       return;
     }
     if (status.isOk()) {
+      acceptedAt = call.isForKeys ? System.nanoTime() : acceptedAt;
       endPauses();
-    } else if (Errors.isAlwaysSafeToRetry(status)) {
+    } else if (hasExpired(status)) {
       token = "";
+    } else if (hasTimedOut(status) && wasHeld(call)) {
+      token = "";
+      members.restartWatches(); // they have no deadline, so etcd would hold them for ever
     }
+  }
+
+  /**
+   * Whether etcd has answered only requests without the token. A timeout alone is no reason for a
+   * login, because the logins of all daemons would add to the load of an etcd that is slow.
+   */
+  private boolean wasHeld(Credentials call) {
+    return call.sentAt - acceptedAt > 0 && members.hasPassedProbeSince(call.sentAt);
+  }
+
+  /** By the words, because etcd's grpc-proxy doesn't pass on the code of an error. */
+  private static boolean hasExpired(Status status) {
+    return says(status, "invalid auth token") || says(status, "revision of auth store is old");
+  }
+
+  private static boolean hasTimedOut(Status status) {
+    return status.getCode() == Status.Code.DEADLINE_EXCEEDED || says(status, "deadline exceeded");
   }
 
   private void endPauses() {
@@ -218,7 +255,7 @@ final class EtcdLogin implements ClientInterceptor {
     nextLoginAt = System.nanoTime();
   }
 
-  private static boolean says(Status status, String words) {
+  static boolean says(Status status, String words) {
     return String.valueOf(status.getDescription()).contains(words);
   }
 }

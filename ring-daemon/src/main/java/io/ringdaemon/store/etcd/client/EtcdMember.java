@@ -1,6 +1,9 @@
 package io.ringdaemon.store.etcd.client;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthenticateRequest;
+import io.etcd.jetcd.api.AuthenticateResponse;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
@@ -21,6 +24,7 @@ import io.ringdaemon.store.etcd.ClusterTrust.Header;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class EtcdMember {
   private static final Duration RECONNECT = Duration.ofSeconds(1);
+
+  /** Between the logins of probes, because etcd needs long to check a password. */
+  private static final Duration LOGIN_PAUSE = Duration.ofSeconds(5);
+
   private static final Header NO_HEADER = new Header(ClusterTrust.NONE, 0);
   private static final ByteString PROBED_KEY = ByteString.copyFromUtf8("ring-daemon/leader/");
 
@@ -45,6 +53,8 @@ final class EtcdMember {
   private boolean probing;
   private volatile boolean hasAnswered;
   private long reconnectedAt = System.nanoTime();
+  private long nextLoginAt = System.nanoTime();
+  private volatile long brokenAt = System.nanoTime();
 
   EtcdMember(EtcdAddress address, ManagedChannel channel) {
     this.address = address;
@@ -66,8 +76,14 @@ final class EtcdMember {
   /** Any thread. */
   private void onDisconnected(ManagedChannel lost) {
     if (lost.equals(channel)) {
+      brokenAt = System.nanoTime();
       hasAnswered = false;
     }
+  }
+
+  /** Whether a connection has broken since then, or this address wasn't known yet. */
+  boolean mayHaveRestartedSince(long nanoTime) {
+    return brokenAt - nanoTime > 0;
   }
 
   /**
@@ -114,9 +130,13 @@ final class EtcdMember {
    * Sends a linearizable read, which a member that is cut off from the others fails too. Does
    * nothing while another probe is under way.
    *
+   * @param check gets a header that isn't linearizable, and passes on the one to report
    * @param result gets the header of the answer; empty if it has failed
    */
-  void probe(CallOptions options, Consumer<Optional<Header>> result) {
+  void probe(
+      CallOptions options,
+      BiConsumer<Header, Consumer<Header>> check,
+      Consumer<Optional<Header>> result) {
     if (probing) {
       return;
     }
@@ -144,8 +164,9 @@ final class EtcdMember {
 
           @Override
           public void onClose(Status status, Metadata trailers) {
-            if (REFUSALS.contains(status.getCode())) {
-              new Identification(done).start(options);
+            if (isRefusal(status)) {
+              Consumer<Header> checked = it -> done.accept(Optional.of(it));
+              new Identification(local -> check.accept(local, checked)).start(options);
             } else {
               done.accept(status.isOk() ? Optional.of(header) : Optional.empty());
             }
@@ -153,20 +174,58 @@ final class EtcdMember {
         });
   }
 
+  /** etcd's grpc-proxy passes on the words of an error, but not its code. */
+  private static boolean isRefusal(Status status) {
+    return REFUSALS.contains(status.getCode())
+        || EtcdLogin.says(status, EtcdLogin.NO_USER)
+        || EtcdLogin.says(status, "permission denied");
+  }
+
   static Header linearizable(ResponseHeader header) {
     return new Header(header.getClusterId(), header.getRevision());
   }
 
   /**
-   * A refused read has no header, but etcd refuses a watch with a message that has one. The member
-   * has caught up for the read, so that header has a current revision.
+   * Logs in only for the header of the answer, which is linearizable. Reports {@code otherwise} if
+   * that fails, or if the last such login was a short while ago.
+   */
+  void logIn(
+      CallOptions options, AuthenticateRequest account, Header otherwise, Consumer<Header> result) {
+    if (System.nanoTime() - nextLoginAt < 0) {
+      result.accept(otherwise);
+      return;
+    }
+    nextLoginAt = System.nanoTime() + LOGIN_PAUSE.toNanos();
+    send(
+        AuthGrpc.getAuthenticateMethod(),
+        options,
+        new Metadata(),
+        account,
+        new ClientCall.Listener<AuthenticateResponse>() {
+          private Header header = otherwise;
+
+          @Override
+          public void onMessage(AuthenticateResponse answer) {
+            header = linearizable(answer.getHeader());
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            result.accept(header);
+          }
+        });
+  }
+
+  /**
+   * A refused read has no header, but etcd refuses a watch with a message that has one. It has the
+   * revision that one member has applied. From etcd's grpc-proxy, that header is empty.
    */
   private final class Identification extends ClientCall.Listener<WatchResponse> {
-    private final Consumer<Optional<Header>> result;
+    private final Consumer<Header> result;
     private @Nullable ClientCall<WatchRequest, WatchResponse> call;
     private Header header = NO_HEADER;
 
-    private Identification(Consumer<Optional<Header>> result) {
+    private Identification(Consumer<Header> result) {
       this.result = result;
     }
 
@@ -178,7 +237,7 @@ final class EtcdMember {
 
     @Override
     public void onMessage(WatchResponse answer) {
-      header = linearizable(answer.getHeader());
+      header = new Header(answer.getHeader().getClusterId(), answer.getHeader().getRevision());
       if (call != null) {
         call.cancel("only the header was needed", null);
       }
@@ -186,7 +245,7 @@ final class EtcdMember {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      result.accept(Optional.of(header));
+      result.accept(header);
     }
   }
 

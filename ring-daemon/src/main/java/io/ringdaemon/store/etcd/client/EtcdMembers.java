@@ -1,5 +1,6 @@
 package io.ringdaemon.store.etcd.client;
 
+import io.etcd.jetcd.api.AuthenticateRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -80,7 +81,9 @@ final class EtcdMembers implements ClientInterceptor {
 
   private volatile EtcdMember current;
   private @Nullable Search search;
+  private AuthenticateRequest account;
   private long answeredAt;
+  private long probedAt = System.nanoTime(); // when the member in use last passed a probe
   private long connectedAt; // when the connection in use was last chosen or replaced
   private boolean hasAnswerWithoutId; // as from a proxy; then no cluster is ever chosen
 
@@ -90,6 +93,11 @@ final class EtcdMembers implements ClientInterceptor {
   EtcdMembers(EtcdConfig config, ClusterTrust trust) {
     this.requestTimeout = config.requestTimeout();
     this.trust = trust;
+    this.account =
+        AuthenticateRequest.newBuilder()
+            .setName(config.username())
+            .setPassword(config.password())
+            .build();
     this.endpoints = new EtcdEndpoints(config, this::execute, this::onLookup);
     this.current = endpoints.members().get(0);
     thread.setRemoveOnCancelPolicy(true);
@@ -111,7 +119,30 @@ final class EtcdMembers implements ClientInterceptor {
   /** Reads the certificates again, and replaces all connections. Any thread; blocks. */
   void reconnect() {
     endpoints.reconnect();
-    execute(() -> moveListeners.forEach(Runnable::run));
+    execute(this::restartWatches);
+  }
+
+  void restartWatches() {
+    moveListeners.forEach(Runnable::run);
+  }
+
+  /** The request that logs in. Its name is empty if no user is configured. */
+  AuthenticateRequest account() {
+    return account;
+  }
+
+  void usePassword(String next) {
+    account = account.toBuilder().setPassword(next).build();
+  }
+
+  /** Of the member in use: see {@link EtcdMember#mayHaveRestartedSince}. */
+  boolean mayHaveRestartedSince(long nanoTime) {
+    return current.mayHaveRestartedSince(nanoTime);
+  }
+
+  /** Whether the member in use has answered a probe, which has no token, since then. */
+  boolean hasPassedProbeSince(long nanoTime) {
+    return probedAt - nanoTime > 0;
   }
 
   /** Answers arrive on this class's thread. */
@@ -229,7 +260,7 @@ final class EtcdMembers implements ClientInterceptor {
     if (Math.min(now - answeredAt, now - connectedAt) >= NEW_CONNECTION.toNanos()) {
       connectedAt = now;
       endpoints.replaceConnection(current);
-      moveListeners.forEach(Runnable::run);
+      restartWatches();
     }
     doubt();
     probe(current);
@@ -267,13 +298,38 @@ final class EtcdMembers implements ClientInterceptor {
       long knownBefore = trust.revision();
       member.probe(
           withDeadline(CallOptions.DEFAULT, requestTimeout),
+          (local, result) -> checkLocalHeader(member, local, knownBefore, result),
           it -> onProbed(member, it, knownBefore));
+    }
+  }
+
+  /**
+   * A member applies only what is committed, so its own revision proves that the cluster has come
+   * that far. A low one proves nothing: a balancer may have chosen a follower that lags. So only a
+   * login, which is linearizable, can show that an address is behind.
+   */
+  private void checkLocalHeader(
+      EtcdMember member, Header local, long knownBefore, Consumer<Header> result) {
+    boolean hasId = local.cluster() != ClusterTrust.NONE;
+    boolean looksBehind =
+        local.cluster() == trust.ids().own()
+            && local.revision() < Math.min(knownBefore, trust.revision());
+    boolean isRefused = refusalOf(member).isPresent();
+    Header proven = looksBehind ? new Header(local.cluster(), 0) : local;
+    // A proxy gives no header. It gets no request while it is refused or no cluster is chosen.
+    boolean needsLogin = hasId ? looksBehind && !isRefused : isRefused || awaitsFirstChoice();
+    if (needsLogin && !account.getName().isEmpty()) {
+      member.logIn(withDeadline(CallOptions.DEFAULT, requestTimeout), account, proven, result);
+    } else {
+      result.accept(proven);
     }
   }
 
   private void onProbed(EtcdMember member, Optional<Header> header, long knownBefore) {
     if (header.isEmpty()) {
       trust.onSilence(member.address().toString());
+    } else if (member == current) {
+      probedAt = System.nanoTime();
     }
     if (header.isEmpty() || onAnswer(member, header.get(), knownBefore).isPresent()) {
       endpoints.lookUp(member);
@@ -354,7 +410,7 @@ final class EtcdMembers implements ClientInterceptor {
       }
       current = member;
       connectedAt = System.nanoTime();
-      moveListeners.forEach(Runnable::run);
+      restartWatches();
     }
   }
 
