@@ -2,7 +2,6 @@ package io.ringdaemon.client.internal;
 
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -72,10 +71,14 @@ public final class DaemonAddress {
     return upgraded;
   }
 
-  /** Connects {@code plain}, and returns the socket to use. With TLS that is another one. */
-  Socket connect(Socket plain, Duration connectTimeout, Duration readTimeout) throws IOException {
+  /**
+   * Connects one of {@code plainSockets}, and returns the socket to use: that one, or TLS over it.
+   */
+  Socket connect(HostDialer.Sockets plainSockets, Duration connectTimeout, Duration readTimeout)
+      throws IOException {
+    Socket plain;
     try {
-      plain.connect(new InetSocketAddress(url.host(), url.port()), (int) connectTimeout.toMillis());
+      plain = HostDialer.connect(url.host(), url.port(), connectTimeout, plainSockets);
     } catch (SocketException e) {
       // Java has no class for most such errors, for example "Network is unreachable".
       throw e instanceof ConnectException ? e : new NoRouteToHostException(e.getMessage());

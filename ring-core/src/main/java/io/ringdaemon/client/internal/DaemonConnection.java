@@ -5,6 +5,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +36,8 @@ public final class DaemonConnection {
     }
   }
 
-  private final Socket plain; // closing it never blocks, unlike closing TLS
+  private volatile Socket plain; // closing it never blocks, unlike closing TLS
+  private volatile boolean isClosed;
   private Socket socket; // the plain one, or TLS over it
   private final byte[] buffer = new byte[16 << 10];
   private int start; // of what was read and not returned yet
@@ -51,7 +53,19 @@ public final class DaemonConnection {
 
   void connect(DaemonAddress daemon, Duration connectTimeout, Duration readTimeout)
       throws IOException {
-    socket = daemon.connect(plain, connectTimeout, readTimeout);
+    socket = daemon.connect(() -> unconnected(daemon.kind()), connectTimeout, readTimeout);
+  }
+
+  /** A failure to connect closes the socket, so each further address needs a new one. */
+  private Socket unconnected(ClientKind kind) throws IOException {
+    if (plain.isClosed()) {
+      plain = kind.newSocket();
+    }
+    if (isClosed) {
+      plain.close();
+      throw new SocketException("Socket closed");
+    }
+    return plain;
   }
 
   /** Fails unless the server may get the token of that file. It is asked only once. */
@@ -211,6 +225,7 @@ public final class DaemonConnection {
   }
 
   void close() {
+    isClosed = true;
     try {
       plain.close();
     } catch (IOException gone) {

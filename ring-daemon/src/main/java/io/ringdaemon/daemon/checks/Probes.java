@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.checks;
 
+import io.ringdaemon.client.internal.HostDialer;
 import io.ringdaemon.daemon.config.CheckConfig;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.config.Redaction;
@@ -9,10 +10,9 @@ import io.ringdaemon.daemon.process.HttpCall;
 import io.ringdaemon.daemon.process.HttpUrl;
 import io.ringdaemon.text.Printable;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,18 +47,14 @@ public final class Probes {
     return onOwnThread(
         "tcp",
         limit -> {
-          List<InetAddress> addresses = HttpCall.addresses(to.host());
-          String failure = "no such host: " + to.host();
-          for (InetAddress address : addresses) {
-            try (Socket socket = new Socket()) {
-              int share = (int) Math.max(1, limit.toMillis() / addresses.size());
-              socket.connect(new InetSocketAddress(address, to.port()), share);
-              return "";
-            } catch (IOException failed) {
-              failure = shorten(HttpCall.describe(failed, limit));
-            }
+          try {
+            HostDialer.connect(to.host(), to.port(), limit, Socket::new).close();
+            return "";
+          } catch (UnknownHostException unknown) {
+            return "no such host: " + to.host();
+          } catch (IOException failed) {
+            return shorten(HttpCall.describe(failed, limit));
           }
-          return failure;
         });
   }
 

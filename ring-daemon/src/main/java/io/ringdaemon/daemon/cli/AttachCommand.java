@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.client.internal.HostDialer;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.ShorthandFlags;
 import io.ringdaemon.daemon.console.CliCommand;
@@ -10,7 +11,6 @@ import io.ringdaemon.gossip.mesh.peers.Seed;
 import io.ringdaemon.gossip.mesh.wire.HostNetwork;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -142,17 +142,13 @@ final class AttachCommand extends CliCommand {
   /** The address from which this host reaches a member. All addresses if no name is known. */
   static String addressTowards(List<String> seeds, HostNetwork network) {
     for (String text : seeds) {
-      Optional<Seed> seed = Seed.parse(text);
-      try {
-        if (seed.isPresent()) {
-          Optional<InetAddress> found =
-              network.sourceAddress(InetAddress.getByName(seed.get().host()));
-          if (found.filter(ip -> !ip.isAnyLocalAddress()).isPresent()) {
-            return found.get().getHostAddress();
-          }
+      // A name has no address if it has only SRV records, or isn't there yet.
+      for (InetAddress seed :
+          Seed.parse(text).map(it -> HostDialer.addresses(it.host())).orElse(List.of())) {
+        Optional<InetAddress> found = network.sourceAddress(seed);
+        if (found.filter(ip -> !ip.isAnyLocalAddress()).isPresent()) {
+          return found.get().getHostAddress();
         }
-      } catch (UnknownHostException unresolved) {
-        // It may have SRV records only, or isn't there yet.
       }
     }
     return "0.0.0.0";

@@ -143,7 +143,7 @@ public final class Main extends CliCommand {
   public static void main(String[] args) {
     // Other programs read our numbers, and some languages have digits of their own.
     Locale.setDefault(Locale.ENGLISH);
-    // HttpCall needs these, but the JDK reads them with the first request of any client. They allow
+    // HttpCall and HttpDialer need these, but the JDK reads them with any first request. They allow
     // the header Host and a proxy's password, and keep the true cause of a failure to connect.
     System.setProperty("jdk.httpclient.allowRestrictedHeaders", "host");
     System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");

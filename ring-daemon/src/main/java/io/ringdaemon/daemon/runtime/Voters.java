@@ -1,9 +1,9 @@
 package io.ringdaemon.daemon.runtime;
 
+import io.ringdaemon.client.internal.HostDialer;
 import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.disk.VoteFile;
-import io.ringdaemon.daemon.process.HttpCall;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.wire.Address;
@@ -193,7 +193,7 @@ public final class Voters {
     lookupThreads.execute(
         () -> {
           List<String> found =
-              HttpCall.addresses(voter.host()).stream()
+              HostDialer.addresses(voter.host()).stream()
                   .map(
                       ip ->
                           Address.of(

@@ -12,8 +12,8 @@ import io.netty.handler.codec.dns.DnsResponse;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.netty.handler.codec.dns.DnsSection;
 import io.netty.util.NetUtil;
+import io.ringdaemon.client.internal.HostDialer;
 import io.ringdaemon.daemon.config.HostPort;
-import io.ringdaemon.daemon.process.HttpCall;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Operation;
@@ -158,7 +158,7 @@ record Zone(DaemonState state) {
               question,
               instances.stream()
                   .flatMap(it -> host(it.getKey()).stream())
-                  .flatMap(host -> HttpCall.addresses(host).stream())
+                  .flatMap(host -> HostDialer.addresses(host).stream())
                   .distinct()
                   .map(InetAddress::getAddress))
           .forEach(entries::add);

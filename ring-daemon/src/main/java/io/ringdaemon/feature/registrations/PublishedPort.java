@@ -1,9 +1,9 @@
 package io.ringdaemon.feature.registrations;
 
+import io.ringdaemon.client.internal.HostDialer;
 import io.ringdaemon.daemon.checks.Probe;
 import io.ringdaemon.daemon.checks.Probes;
 import io.ringdaemon.daemon.config.HostPort;
-import io.ringdaemon.daemon.process.HttpCall;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -81,7 +81,7 @@ final class PublishedPort {
 
   private static boolean isOfThisHost(String host) {
     try {
-      for (InetAddress one : HttpCall.addresses(host)) {
+      for (InetAddress one : HostDialer.addresses(host)) {
         if (one.isLoopbackAddress() || NetworkInterface.getByInetAddress(one) != null) {
           return true;
         }

@@ -1,10 +1,10 @@
 package io.ringdaemon.feature.targets;
 
-import io.ringdaemon.daemon.process.HttpCall;
+import io.ringdaemon.daemon.process.HttpDialer;
+import io.ringdaemon.daemon.process.HttpUrl;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -18,7 +18,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Reads the content of a URL as a stream, so that a long list of targets is never in memory twice.
@@ -30,11 +32,8 @@ final class Download {
   /** As many as Prometheus follows. The client itself would stop sooner. */
   private static final int MAX_REDIRECTS = 10;
 
-  private static final HttpClient CLIENT =
-      HttpClient.newBuilder()
-          .version(HttpClient.Version.HTTP_1_1)
-          .proxy(HttpClient.Builder.NO_PROXY)
-          .build();
+  private static final HttpDialer CLIENT =
+      new HttpDialer(() -> HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY));
 
   /** Reads the content. */
   interface Parser {
@@ -49,7 +48,7 @@ final class Download {
     URL url = URI.create(address).toURL();
     for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
       BodySubscriber<InputStream> body = BodySubscribers.ofInputStream();
-      HttpResponse<InputStream> response = send(request(url).timeout(left(end)).build(), body);
+      HttpResponse<InputStream> response = send(checked(url), left(end), body);
       if (response.statusCode() == 200) {
         parseWithin(left(end), response.body(), body, parser);
         return;
@@ -60,7 +59,7 @@ final class Download {
     throw new IOException("more than " + MAX_REDIRECTS + " redirects");
   }
 
-  /** A request's own timeout ends with the headers, so a timer closes content that is too slow. */
+  /** The wait for a response ends with its headers, so a timer closes content that is too slow. */
   private static void parseWithin(
       Duration left, InputStream content, BodySubscriber<InputStream> body, Parser parser)
       throws IOException {
@@ -86,43 +85,36 @@ final class Download {
     }
   }
 
-  /** A request's timeout must be positive. */
   private static Duration left(long end) {
     return Duration.ofNanos(Math.max(1, end - System.nanoTime()));
   }
 
-  /**
-   * The client refuses a host name with an underscore, as Docker Compose makes them, so the request
-   * goes to that host's address. With https that can't work: Java accepts no certificate for such a
-   * name.
-   */
-  private static HttpRequest.Builder request(URL url) throws IOException {
-    URI uri;
+  private static HttpUrl checked(URL url) throws IOException {
     try {
-      uri = url.toURI();
+      return HttpUrl.of(url.toURI());
     } catch (URISyntaxException malformed) {
       throw new IOException("a redirect to an invalid URL: " + malformed.getReason(), malformed);
+    } catch (IllegalArgumentException unusable) {
+      throw new IOException(
+          url.getProtocol() + " needs a host name of letters, digits, dots and dashes", unusable);
     }
-    HttpRequest.Builder request = HttpRequest.newBuilder().header("Accept", "application/json");
-    if (uri.getHost() != null) {
-      return request.uri(uri);
-    }
-    if (url.getProtocol().equals("https")) {
-      throw new IOException("https needs a host name of letters, digits, dots and dashes");
-    }
-    InetAddress address = InetAddress.getByName(url.getHost());
-    return request
-        .uri(HttpCall.at(address, url.getPort(), uri))
-        .header("Host", uri.getRawAuthority());
   }
 
   private static HttpResponse<InputStream> send(
-      HttpRequest request, BodySubscriber<InputStream> body) throws IOException {
+      HttpUrl url, Duration limit, BodySubscriber<InputStream> body) throws IOException {
+    HttpRequest.Builder request = HttpRequest.newBuilder().header("Accept", "application/json");
+    var response = CLIENT.send(url, request, limit, head -> body);
     try {
-      return CLIENT.send(request, head -> body);
+      return response.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException failed) {
+      throw failed.getCause() instanceof IOException cause ? cause : new IOException(failed);
+    } catch (TimeoutException silent) {
+      throw new HttpTimeoutException("no response");
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("the daemon is stopping");
+    } finally {
+      response.cancel(true); // does nothing to a response that has come
     }
   }
 

@@ -3,11 +3,12 @@ package io.ringdaemon.store.consul;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.ringdaemon.client.internal.HostDialer;
+import io.ringdaemon.daemon.process.NamedTls;
 import io.ringdaemon.store.Tls;
 import io.ringdaemon.text.PercentEncoding;
 import java.io.IOException;
-import java.net.Inet6Address;
-import java.net.InetAddress;
+import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URL;
 import java.net.http.HttpClient;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,8 +37,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConsulHttp implements AutoCloseable {
   private static final Pattern LISTING = Pattern.compile("([^?]*)\\?(?:keys|recurse)");
+  private static final Pattern NAME = Pattern.compile("(?i)[\\d.-]*[a-z][a-z\\d.-]*");
   private static final int MAX_ANSWER = 16 << 20;
 
   /**
@@ -86,7 +88,7 @@ final class ConsulHttp implements AutoCloseable {
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(config.requestTimeout());
-    config.tls().ifPresent(tls -> configureTls(builder, tls));
+    config.tls().ifPresent(tls -> configureTls(builder, tls, tlsName(config)));
     return builder.build();
   }
 
@@ -102,14 +104,14 @@ final class ConsulHttp implements AutoCloseable {
    * Chooses where requests go after those to {@code failed} have failed: the next of the name and
    * its addresses. Java's client would only ever try the first address. Blocks.
    *
-   * <p>Java looks for {@code tls_server_name} in the certificate only if the host is an address,
-   * and for the host's name only if it isn't. It also refuses a name with an underscore.
+   * <p>Java looks for {@code tls_server_name} in the certificate only if the host is an address. It
+   * also refuses a name with an underscore.
    */
   private void moveOn(String failed) {
     boolean needsAddress =
         config.tls().filter(tls -> !tls.serverName().isEmpty()).isPresent()
             || config.host().contains("_");
-    List<String> addresses = needsAddress || config.tls().isEmpty() ? addresses() : List.of();
+    List<String> addresses = addresses();
     List<String> targets = new ArrayList<>();
     if (!needsAddress || addresses.isEmpty()) { // without an address, requests will report that
       targets.add(config.host());
@@ -125,25 +127,32 @@ final class ConsulHttp implements AutoCloseable {
     try {
       URL given = URI.create("https://" + config.host()).toURL();
       String port = given.getPort() < 0 ? "" : ":" + given.getPort();
-      return Stream.of(InetAddress.getAllByName(given.getHost()))
-          .map(
-              it ->
-                  (it instanceof Inet6Address ? "[%s]%s" : "%s%s")
-                      .formatted(it.getHostAddress(), port))
+      return HostDialer.addresses(given.getHost()).stream()
+          .map(it -> HostDialer.inUrl(it) + port)
           .sorted()
           .toList();
-    } catch (IOException unknown) {
+    } catch (MalformedURLException noHost) {
       return List.of();
     }
   }
 
-  private static void configureTls(HttpClient.Builder builder, Tls tls) {
+  /** The host's name, unless it has none that a certificate can have. */
+  private static Optional<String> tlsName(ConsulConfig config) {
+    return Optional.of(config.host().replaceFirst(":\\d+$", ""))
+        .filter(name -> NAME.matcher(name).matches());
+  }
+
+  private static void configureTls(HttpClient.Builder builder, Tls tls, Optional<String> name) {
     SslContextBuilder context = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
-    builder.sslContext(((JdkSslContext) tls.context(context, "Consul")).context());
+    SSLContext configured = ((JdkSslContext) tls.context(context, "Consul")).context();
+    builder.sslContext(configured);
     SSLParameters parameters = new SSLParameters();
     parameters.setProtocols(tls.protocols().toArray(String[]::new));
     if (!tls.serverName().isEmpty()) { // looked for in the certificate before the host's name
-      parameters.setServerNames(List.of(new SNIHostName(tls.serverName())));
+      parameters.setServerNames(NamedTls.serverNames(tls.serverName()));
+    } else if (name.isPresent()) {
+      parameters.setServerNames(NamedTls.serverNames(name.get()));
+      builder.sslContext(NamedTls.of(configured, name.get()));
     }
     builder.sslParameters(parameters);
   }

@@ -56,12 +56,14 @@ class DownloadTest {
     assertThat(failure("https://a_b.example", limit)).contains("https needs a host name of");
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {TwoAddresses.HOST, TwoAddresses.UNDERSCORED})
   @Tag("slow")
-  void aHostNameMayHaveAnUnderscore(@TempDir Path folder) throws Exception {
+  void aHostMayHaveSeveralAddressesOrAnUnderscore(String name, @TempDir Path folder)
+      throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       FutureTask<String> request = serve(server, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n[]");
-      String host = TwoAddresses.UNDERSCORED + ":" + server.getLocalPort();
+      String host = name + ":" + server.getLocalPort();
 
       assertThat(TwoAddresses.run(DownloadTest.class, folder, "http://" + host + "/a?b=%20"))
           .endsWith("[]");

@@ -14,6 +14,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConsulHttpTest {
   @Test
@@ -22,19 +24,19 @@ class ConsulHttpTest {
     assertThat(TwoAddresses.run(ConsulHttpTest.class, folder, "")).endsWith("found");
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "tls"})
   @Tag("slow")
-  void theNextAddressOfANameIsUsedAfterAFailedRequest(@TempDir Path folder) throws IOException {
-    assertThat(TwoAddresses.run(ConsulHttpTest.class, folder, "plain")).endsWith("found");
+  void theNextAddressOfANameIsUsedAfterAFailedRequest(String kind, @TempDir Path folder)
+      throws IOException {
+    assertThat(TwoAddresses.run(ConsulHttpTest.class, folder, kind)).endsWith("found");
   }
 
   /** Neither server answers. With an argument, the name keeps both addresses. */
   public static void main(String[] args) throws IOException {
     try (var moved = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var old = new ServerSocket(moved.getLocalPort(), 1, InetAddress.getByName("127.0.0.2"));
-        var http =
-            new ConsulHttp(
-                config(TwoAddresses.HOST + ":" + old.getLocalPort(), args[0].isEmpty()))) {
+        var http = new ConsulHttp(config(TwoAddresses.HOST + ":" + old.getLocalPort(), args[0]))) {
       if (args[0].isEmpty()) {
         TwoAddresses.moveTo("127.0.0.1");
       }
@@ -50,9 +52,9 @@ class ConsulHttpTest {
     var unused = http.get("/").whenCompleteAsync((answer, failure) -> keepAsking(http));
   }
 
-  private static ConsulConfig config(String host, boolean hasTls) {
+  private static ConsulConfig config(String host, String kind) {
     Duration limit = Duration.ofMillis(100);
-    Tls tls = new Tls("", "", "", "consul.test", true, List.of(), "");
+    Tls tls = new Tls("", "", "", kind.isEmpty() ? "consul.test" : "", true, List.of(), "");
     return new ConsulConfig(
         host,
         "",
@@ -60,6 +62,6 @@ class ConsulHttpTest {
         limit,
         false,
         ConsulConfig.WatchRate.DEFAULT,
-        Optional.of(tls).filter(any -> hasTls));
+        Optional.of(tls).filter(any -> !kind.equals("plain")));
   }
 }

@@ -1,10 +1,8 @@
 package io.ringdaemon.store.etcd.client;
 
 import io.netty.util.NetUtil;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import io.ringdaemon.client.internal.HostDialer;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Where one member of etcd is reached. An endpoint with a name stands for all its IP addresses.
@@ -14,7 +12,6 @@ import java.util.stream.Stream;
  */
 record EtcdAddress(String endpoint, String host, int port) {
   private static final int DEFAULT_PORT = 2379;
-  private static final int MAX_ADDRESSES = 16;
 
   /** {@code endpoint}: {@code host} or {@code host:port}, with an IPv6 address in brackets. */
   static EtcdAddress of(String endpoint) {
@@ -32,15 +29,11 @@ record EtcdAddress(String endpoint, String host, int port) {
 
   /** Blocks. Empty if the name has no address. */
   List<EtcdAddress> resolved() {
-    try {
-      return Stream.of(InetAddress.getAllByName(host))
-          .map(ip -> new EtcdAddress(endpoint, NetUtil.toAddressString(ip), port))
-          .distinct()
-          .limit(MAX_ADDRESSES)
-          .toList();
-    } catch (UnknownHostException unknown) {
-      return List.of(); // a request to the name reports it
-    }
+    return HostDialer.addresses(host).stream()
+        .map(ip -> new EtcdAddress(endpoint, NetUtil.toAddressString(ip), port))
+        .distinct()
+        .limit(HostDialer.MAX_ADDRESSES)
+        .toList();
   }
 
   /** {@code host:port} to connect to. */

@@ -1,6 +1,7 @@
 package io.ringdaemon.store.etcd.client;
 
 import io.etcd.jetcd.cluster.Member;
+import io.ringdaemon.client.internal.HostDialer;
 import io.ringdaemon.store.etcd.EtcdConfig;
 import io.ringdaemon.store.etcd.EtcdMajority;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -85,15 +85,11 @@ final class EtcdCensus {
   }
 
   private static boolean isHere(String host) throws IOException {
-    try {
-      for (InetAddress address : InetAddress.getAllByName(host)) {
-        if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
-          return true;
-        }
+    for (InetAddress address : HostDialer.addresses(host)) {
+      if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+        return true;
       }
-      return false;
-    } catch (UnknownHostException ofAnotherNetwork) {
-      return false;
     }
+    return false;
   }
 }

@@ -3,6 +3,7 @@ package io.ringdaemon.store.etcd.client;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.ringdaemon.client.internal.HostDialer;
 import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.store.StoreException;
 import io.ringdaemon.store.Tls;
@@ -11,7 +12,6 @@ import io.ringdaemon.store.etcd.EtcdSpace;
 import io.ringdaemon.store.etcd.SpaceWatch;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -96,10 +96,9 @@ final class EtcdMetrics implements SpaceWatch {
 
   /** Blocks. With HTTP/1.0 the answer has no chunks, and ends with the connection. */
   static String page(EtcdConfig config, EtcdAddress member) throws IOException {
-    int timeout = (int) config.dialTimeout().toMillis();
-    try (Socket plain = new Socket()) {
-      plain.connect(new InetSocketAddress(member.host(), member.port()), timeout);
-      plain.setSoTimeout(timeout);
+    Duration timeout = config.dialTimeout();
+    try (Socket plain = HostDialer.connect(member.host(), member.port(), timeout, Socket::new)) {
+      plain.setSoTimeout((int) timeout.toMillis());
       Socket socket =
           config.tls().isEmpty() ? plain : secured(plain, config.tls().get(), member.name());
       String request = "GET /metrics HTTP/1.0\r\nHost: " + member.endpoint() + "\r\n\r\n";
