@@ -21,13 +21,18 @@ public final class Requests {
   /** Of status 503. Other types, such as that of overload, mean something else. */
   private static final Set<String> UNDECIDED_TYPES = Set.of("about:blank", "/problems/starting");
 
-  /**
-   * The counters of the answers that {@link #isUndecided} would accept, as far as their labels show
-   * it.
-   */
+  /** The counters of the statuses that {@link #isUndecided} accepts, with their route and value. */
   private static final Pattern UNDECIDED_COUNTER =
       Pattern.compile(
-          "(?m)^ring_daemon_http_requests_total\\{route=\"(?:/api/.*status=\"50[34]|/v1/.*status=\"500)\"} (\\S+)$");
+          "(?m)^ring_daemon_http_requests_total\\{route=\"(/api/[^\"]*(?=.*\"50[34]\")|/v1/[^\"]*(?=.*\"500\")).*} (\\S+)$");
+
+  /** Workers, candidates, services and Prometheus call these all the time, beside any command. */
+  private static final Pattern OF_OTHER_CLIENTS =
+      Pattern.compile(
+          ".*/((workers|candidates|registrations)/\\{id}|targets/\\{list}|renew|events)");
+
+  private static final Pattern OVERLOAD_COUNTER =
+      Pattern.compile("(?m)^ring_daemon_loop_refused_requests_total\\{.*} (\\S+)$");
 
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -104,7 +109,7 @@ public final class Requests {
   /**
    * Runs a command, and repeats it if it has failed while its daemon was starting or has counted an
    * undecided answer. An exit code doesn't show the cause of a failure, but the daemon's counters
-   * do.
+   * do. A failure during which the daemon has refused a request for overload is never repeated.
    *
    * @param metrics of that daemon; empty while it doesn't answer
    * @param command returns its exit code, a space, and its output
@@ -118,17 +123,30 @@ public final class Requests {
               return new Attempt(
                   result,
                   !result.startsWith("0 ")
-                      && (before.isEmpty() || undecided(metrics.call()) > undecided(before)));
+                      && (before.isEmpty() || wasUndecided(before, metrics.call())));
             },
             Attempt::isUndecided)
         .result();
   }
 
-  static double undecided(String metrics) {
-    return UNDECIDED_COUNTER
+  private static boolean wasUndecided(String before, String after) {
+    return undecided(after) > undecided(before) && overloaded(after) <= overloaded(before);
+  }
+
+  private static double overloaded(String metrics) {
+    return OVERLOAD_COUNTER
         .matcher(metrics)
         .results()
         .mapToDouble(it -> Double.parseDouble(it.group(1)))
+        .sum();
+  }
+
+  private static double undecided(String metrics) {
+    return UNDECIDED_COUNTER
+        .matcher(metrics)
+        .results()
+        .filter(it -> !OF_OTHER_CLIENTS.matcher(it.group(1)).matches())
+        .mapToDouble(it -> Double.parseDouble(it.group(2)))
         .sum();
   }
 }

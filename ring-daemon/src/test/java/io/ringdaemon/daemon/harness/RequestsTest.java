@@ -21,13 +21,35 @@ class RequestsTest {
         () -> COUNTER.formatted(route, status, runs), () -> ++runs < 3 ? "1 failed" : "0 done");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "/api/v1/pools/{pool}, 503",
+    "/api/v1/pools/{pool}/workers/{id}/evict, 504",
+    "/v1/kv/{key...}, 500"
+  })
+  void aCommandIsRepeatedAfterAnUndecidedAnswer(String route, int status) throws Exception {
+    assertThat(runBeside(route, status)).isEqualTo("0 done");
+  }
+
   @Test
-  void aCommandIsRepeatedAfterAnUndecidedAnswer() throws Exception {
-    assertThat(runBeside("/api/v1/pools/{pool}", 503)).isEqualTo("0 done");
+  void overloadIsNotRepeated() throws Exception {
+    String overload = "ring_daemon_loop_refused_requests_total{lane=\"operations\"} %d.0\n";
+    String result =
+        Requests.run(
+            () -> COUNTER.formatted("/api/v1/pools/{pool}", 503, runs) + overload.formatted(runs),
+            () -> ++runs < 3 ? "1 failed" : "0 done");
+
+    assertThat(result).isEqualTo("1 failed");
   }
 
   @ParameterizedTest
-  @CsvSource({"/api/v1/pools, 500", "/api/v1/pools, 422", "/ready, 503"})
+  @CsvSource({
+    "/api/v1/pools, 500",
+    "/api/v1/pools, 422",
+    "/ready, 503",
+    "/api/v1/pools/{pool}/workers/{id}, 503",
+    "/api/v1/jobs/{job}/renew, 503"
+  })
   void noOtherFailureIsRepeated(String route, int status) throws Exception {
     assertThat(runBeside(route, status)).isEqualTo("1 failed");
   }
