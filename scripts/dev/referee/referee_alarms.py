@@ -1,4 +1,5 @@
 """Judges the problems that an event has raised, by the table in alarms.txt."""
+from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
@@ -30,6 +31,14 @@ class Circumstances(NamedTuple):
     has_store: bool
     can_split: bool
     is_busy: bool  # other programs take the processors, so daemons may stand still in any event
+
+
+def explains_crashing(deaths: Sequence[float], has_own_clock: bool) -> bool:
+    """Whether a daemon may say that it has died three times in ten minutes. deaths: the seconds at which it was started after one.
+
+    A daemon dates a death a while after its start, and by its own clock.
+    """
+    return len(deaths) >= 3 and (has_own_clock or deaths[-1] - deaths[-3] <= 12 * 60)
 
 
 def wrong_alarms(event: str, raised: set[str], fresh: set[str], given: Circumstances) -> list[str]:

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from network import FOLDER, Host
-from referee_alarms import Circumstances, wrong_alarms
+from referee_alarms import Circumstances, explains_crashing, wrong_alarms
 from referee_errors import passing_refusal, unexpected_exceptions
 from referee_host import LOCK_CLIENTS, PROGRAMS, RefereeHost, build_programs
 from referee_rules import MERGE_TIME, STOP_TIME, Line, Rules, Work
@@ -526,12 +526,14 @@ class Cluster:
                 raise BrokenPromise("\n".join([*wrong, "problems.log has the texts, and alarms.txt the rules"]))
 
     def warnings_of(self, host: RefereeHost) -> list[Any]:
-        return self._note(warnings_in(host.get("/health")))
+        return self._note(host, warnings_in(host.get("/health")))
 
-    def _note(self, warnings: list[Any]) -> list[Any]:
+    def _note(self, host: RefereeHost, warnings: list[Any]) -> list[Any]:
         with self._rules_lock:
             self._raised.update(it["code"] for it in warnings)
             self._fresh.update(it["code"] for it in warnings if not self._is_lasting(it["what"]))
+            if not explains_crashing(host.deaths, host.has_own_clock):
+                self._fresh.update(it["code"] for it in warnings if it["code"] == "daemon_crashing")
         return warnings
 
     @staticmethod
@@ -623,7 +625,8 @@ class Cluster:
                 logged: list[str] = []
                 while not self._stopped.wait(1):
                     asked = time.time()
-                    answers = {host.name: host.request("GET", "/health", timeout=1) for host in self.hosts}
+                    hosts = list(self.hosts)
+                    answers = {host.name: host.request("GET", "/health", timeout=1) for host in hosts}
                     problems = [
                         f"{name}: {problem}"
                         for name, (status, body) in answers.items()
@@ -631,7 +634,8 @@ class Cluster:
                     ]
                     print(*(f"{time.strftime('%T')} {it}\n" for it in problems if it not in logged), sep="", end="", file=log)
                     logged = problems
-                    self._note([it for status, body in answers.values() if status == 200 for it in warnings_in(body)])
+                    for host, (status, body) in zip(hosts, answers.values(), strict=True):
+                        self._note(host, warnings_in(body) if status == 200 else [])
                     # A full table keeps only the last two runs, so the history must be read all the time.
                     reports = [host.request("GET", "/jobs/report", timeout=1)[1] for host in self.hosts if answers.get(host.name, [0])[0]]
                     with self._rules_lock:

@@ -8,6 +8,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
@@ -65,6 +66,8 @@ class RefereeHost(Host):
         self.scheduling: list[str] = []  # a command before that of the daemon
         self.starts_workers = True
         self.options_for_last_release: list[str] = []
+        self.deaths: list[float] = []  # when the daemon was started after it had not stopped in order
+        self._could_save_stop = True
         self._options: list[str] = []
         self._stopped: set[subprocess.Popen[bytes]] = set()  # by the referee
         # Only this thread enters the host's network, because "init" lets the daemon serve HTTP on loopback alone.
@@ -94,7 +97,15 @@ class RefereeHost(Host):
             return False
         return name not in self.processes or self.processes[name] in self._stopped
 
+    def boot(self) -> None:
+        last = self.processes.get("daemon")
+        if last and self.needs_start("daemon") and not (last.returncode == 0 and self._could_save_stop):
+            self.deaths.append(time.monotonic())
+        super().boot()
+
     def stop(self, name: str, how: int = signal.SIGKILL) -> None:
+        if name == "daemon":
+            self._could_save_stop = not self._tracer and not (self.data / "ballast").exists()
         self._expect_exit(self.processes[name])
         super().stop(name, how)
 

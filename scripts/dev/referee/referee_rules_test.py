@@ -3,7 +3,7 @@
 import unittest
 from pathlib import Path
 
-from referee_alarms import BY_EVENT, Circumstances, wrong_alarms
+from referee_alarms import BY_EVENT, Circumstances, explains_crashing, wrong_alarms
 from referee_errors import (
     OLDER_RELEASE,
     THIS_BUILD,
@@ -190,6 +190,10 @@ class AlarmsTest(unittest.TestCase):
         self.assertTrue(wrong_alarms("deploy", set(), {"no_leader"}, self.IDLE))
         self.assertFalse(wrong_alarms("deploy", set(), {"no_leader"}, busy))
         self.assertTrue(wrong_alarms("deploy", set(), {"disk_failing"}, busy))
+
+    def test_only_three_deaths_in_ten_minutes_explain_crashing(self) -> None:
+        self.assertTrue(all(wrong_alarms(event, set(), {"daemon_crashing"}, self.IDLE._replace(is_busy=True)) for event in ("restart", "kill")))
+        self.assertEqual([explains_crashing(it, False) for it in ([0, 1], [0, 1, 900], [0, 400, 800, 900])], [False, False, True])
 
     def test_each_word_is_a_code(self) -> None:
         runbooks = (Path(__file__).parents[3] / "docs/runbooks.md").read_text()

@@ -72,6 +72,10 @@ public final class SimDisk {
     faultAt = -1;
   }
 
+  boolean isFull() {
+    return isFull;
+  }
+
   public void setFull(boolean full) {
     isFull = full;
   }

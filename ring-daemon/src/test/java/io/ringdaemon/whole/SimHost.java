@@ -49,6 +49,7 @@ public final class SimHost {
   private List<String> settings;
   private Duration clockError = Duration.ZERO;
   private SimMachine process;
+  private int deaths;
 
   SimHost(WholeCluster cluster, int number, List<String> settings) {
     this.cluster = cluster;
@@ -135,20 +136,30 @@ public final class SimHost {
 
   private void stop(Consumer<Daemon> signal) {
     cluster.tell(name + " stops");
+    deaths += daemon().isPresent() && disk.isFull() ? 1 : 0;
     daemon().ifPresentOrElse(signal, this::kill);
     cluster.until("the end of " + name, () -> !runs());
   }
 
   /** Only the daemon. */
   public void kill() {
+    deaths += runs() ? 1 : 0;
     process.end(cluster.network::crash);
   }
 
   public void powerOff() {
     cluster.tell(name + " loses power");
+    deaths += runs() ? 1 : 0;
     List.copyOf(programs).forEach(Program::kill);
     process.end(cluster.network::vanish);
     disk.losePower();
+  }
+
+  /**
+   * Whether three daemons here have ended without a note on the disk that they stopped in order.
+   */
+  boolean hasKeptDying() {
+    return deaths >= 3;
   }
 
   /** Stops the programs in order, and waits for their end. */

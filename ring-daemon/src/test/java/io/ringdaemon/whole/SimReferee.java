@@ -36,13 +36,10 @@ final class SimReferee {
 
   /** These last for minutes after their cause, so every event may show them. */
   private static final Set<String> LASTING =
-      Set.of(
-          "leader_flapping",
-          "host_stalling",
-          "pool_failing",
-          "election_failing",
-          "job_failing",
-          "daemon_crashing");
+      Set.of("leader_flapping", "host_stalling", "pool_failing", "election_failing", "job_failing");
+
+  /** Only a host whose daemon has died often enough may show this. */
+  private static final String CRASHING = "daemon_crashing";
 
   private final WholeCluster cluster;
   private final AlarmTable alarms = new AlarmTable();
@@ -189,11 +186,13 @@ final class SimReferee {
               .thenAccept(
                   answer -> {
                     List<JsonNode> problems = SimHost.problemsIn(WholeCluster.json(answer));
-                    problems.forEach(
-                        it ->
-                            raised.put(
-                                it.path("code").asString(),
-                                host + ": " + it.path("what").asString()));
+                    problems.stream()
+                        .filter(it -> !isCrashing(it) || !host.hasKeptDying())
+                        .forEach(
+                            it ->
+                                raised.put(
+                                    it.path("code").asString(),
+                                    host + ": " + it.path("what").asString()));
                     problems.stream()
                         .filter(it -> it.path("code").asString().equals("pool_failing"))
                         .forEach(it -> poolWarnings.add(it.toString()));
@@ -247,7 +246,12 @@ final class SimReferee {
   }
 
   private static boolean counts(List<JsonNode> problems) {
-    return problems.stream().anyMatch(it -> !LASTING.contains(it.path("code").asString()));
+    return problems.stream()
+        .anyMatch(it -> !LASTING.contains(it.path("code").asString()) && !isCrashing(it));
+  }
+
+  private static boolean isCrashing(JsonNode problem) {
+    return problem.path("code").asString().equals(CRASHING);
   }
 
   /**
