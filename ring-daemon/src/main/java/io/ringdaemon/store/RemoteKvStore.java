@@ -1,17 +1,17 @@
 package io.ringdaemon.store;
 
-import io.ringdaemon.internal.SharedRead;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.KvStore.Watch;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.kv.StoreTrouble;
-import io.ringdaemon.kv.StoredMap;
 import io.ringdaemon.kv.Watchers;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.table.StoredMap;
 import io.ringdaemon.table.internal.CopiedValues;
 import io.ringdaemon.table.internal.SealedValues;
+import io.ringdaemon.table.internal.SharedRead;
 import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.table.internal.ValueStore;
 import io.ringdaemon.time.Loop;

@@ -1,6 +1,6 @@
 package io.ringdaemon.store;
 
-import io.ringdaemon.kv.StoredMap;
+import io.ringdaemon.table.StoredMap;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.World;
 import io.ringdaemon.time.internal.Backoff;

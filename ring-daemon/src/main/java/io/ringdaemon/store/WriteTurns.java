@@ -1,6 +1,6 @@
 package io.ringdaemon.store;
 
-import io.ringdaemon.kv.StoredMap;
+import io.ringdaemon.table.StoredMap;
 import io.ringdaemon.time.World;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.ringdaemon.daemon.config.ServerConfig;
 import io.ringdaemon.daemon.hooks.Poster;
 import io.ringdaemon.daemon.local.PeerUsers;
 import io.ringdaemon.daemon.local.Threads;
-import io.ringdaemon.daemon.runtime.Machine;
+import io.ringdaemon.daemon.node.Machine;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
 import io.ringdaemon.gossip.mesh.peers.PeerMesh;

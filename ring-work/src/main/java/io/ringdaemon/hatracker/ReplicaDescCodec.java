@@ -1,7 +1,7 @@
 package io.ringdaemon.hatracker;
 
 import io.ringdaemon.kv.ProtobufLimit;
-import io.ringdaemon.kv.StoredMap;
+import io.ringdaemon.table.StoredMap;
 
 /** Converts the value of one cluster to protobuf and back, as Cortex and Mimir store it. */
 public final class ReplicaDescCodec implements StoredMap.ValueCodec<ReplicaDesc> {

@@ -2,8 +2,8 @@ package io.ringdaemon.hatracker;
 
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.StoreTrouble;
-import io.ringdaemon.kv.StoredMap;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.table.StoredMap;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import java.time.Duration;

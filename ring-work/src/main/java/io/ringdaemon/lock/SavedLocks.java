@@ -1,7 +1,7 @@
 package io.ringdaemon.lock;
 
-import io.ringdaemon.member.CopyAge;
 import io.ringdaemon.ring.Ring;
+import io.ringdaemon.table.CopyAge;
 import io.ringdaemon.table.LeaderTable;
 import java.time.Duration;
 import java.time.Instant;

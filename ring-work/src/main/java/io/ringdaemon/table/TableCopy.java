@@ -1,11 +1,11 @@
 package io.ringdaemon.table;
 
-import io.ringdaemon.internal.SharedRead;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.table.TableKeys.Position;
 import io.ringdaemon.table.TableKeys.Snapshot;
 import io.ringdaemon.table.internal.FencedStore;
+import io.ringdaemon.table.internal.SharedRead;
 import io.ringdaemon.table.internal.TableHead;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

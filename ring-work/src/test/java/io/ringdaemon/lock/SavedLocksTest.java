@@ -6,7 +6,7 @@ import static io.ringdaemon.lock.LockNodes.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.lock.Operation.Verb;
-import io.ringdaemon.member.CopyAge;
+import io.ringdaemon.table.CopyAge;
 import io.ringdaemon.table.LeaderTable;
 import java.time.Duration;
 import java.util.stream.IntStream;

@@ -1,11 +1,11 @@
 package io.ringdaemon.table;
 
-import io.ringdaemon.internal.SharedRead;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.kv.Watchers;
 import io.ringdaemon.table.internal.Seal;
 import io.ringdaemon.table.internal.SealedValues;
+import io.ringdaemon.table.internal.SharedRead;
 import io.ringdaemon.table.internal.TableBackend.Value;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.VirtualTime;

@@ -1,6 +1,6 @@
 package io.ringdaemon.daemon.assembly;
 
-import io.ringdaemon.daemon.runtime.Gossip;
+import io.ringdaemon.daemon.node.Gossip;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.time.Loop;
 import java.time.Duration;

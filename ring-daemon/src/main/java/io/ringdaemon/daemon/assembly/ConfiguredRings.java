@@ -2,7 +2,7 @@ package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.PartitionRingConfig;
-import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.daemon.runtime.PartitionRuntime;
 import io.ringdaemon.daemon.runtime.PartitionsFile;
 import io.ringdaemon.daemon.runtime.RingRuntime;

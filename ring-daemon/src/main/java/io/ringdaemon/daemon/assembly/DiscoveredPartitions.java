@@ -1,7 +1,7 @@
 package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.daemon.config.Defaults;
-import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.daemon.runtime.PartitionRuntime;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;

@@ -3,7 +3,7 @@ package io.ringdaemon.daemon.assembly;
 import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.config.RingConfig;
-import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.Stores;

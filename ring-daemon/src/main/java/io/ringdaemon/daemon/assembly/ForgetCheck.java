@@ -1,7 +1,7 @@
 package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.change.Change;
-import io.ringdaemon.daemon.runtime.OpenQuestions;
+import io.ringdaemon.daemon.node.OpenQuestions;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.node.Courier;

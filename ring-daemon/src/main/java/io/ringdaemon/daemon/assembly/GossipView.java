@@ -1,6 +1,6 @@
 package io.ringdaemon.daemon.assembly;
 
-import io.ringdaemon.daemon.runtime.Gossip;
+import io.ringdaemon.daemon.node.Gossip;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.replica.Message;
 import io.ringdaemon.gossip.replica.Replica;

@@ -1,8 +1,8 @@
 package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.daemon.local.TaskFailures;
-import io.ringdaemon.daemon.runtime.NodeContext;
-import io.ringdaemon.daemon.runtime.PlainProblems;
+import io.ringdaemon.daemon.node.NodeContext;
+import io.ringdaemon.daemon.node.PlainProblems;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;

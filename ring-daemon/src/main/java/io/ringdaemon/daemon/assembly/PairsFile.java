@@ -2,7 +2,7 @@ package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.ValueFile;
-import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.hatracker.ElectedReplicasCodec;
 import io.ringdaemon.internal.Heap;

@@ -1,7 +1,7 @@
 package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.daemon.config.KvStoreConfig;
-import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.feature.workers.PoolRing;

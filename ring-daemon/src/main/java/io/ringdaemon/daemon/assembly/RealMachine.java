@@ -12,7 +12,7 @@ import io.ringdaemon.daemon.local.RealThreads;
 import io.ringdaemon.daemon.local.TaskFailures;
 import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.daemon.local.Watchdog;
-import io.ringdaemon.daemon.runtime.Machine;
+import io.ringdaemon.daemon.node.Machine;
 import io.ringdaemon.gossip.mesh.memberlist.MemberlistEngine;
 import io.ringdaemon.gossip.mesh.memberlist.MemberlistEngine.Packets;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;

@@ -2,7 +2,7 @@ package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.daemon.config.DiscoveryConfig;
 import io.ringdaemon.daemon.config.RingConfig;
-import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.daemon.runtime.Stores;
 import io.ringdaemon.store.RemoteKvStore;
 import io.ringdaemon.store.StoreException;

@@ -5,6 +5,7 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.daemon.config.KeyHash;
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.daemon.config.PartitionRingConfig;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
 import io.ringdaemon.member.PartitionMember;
 import io.ringdaemon.member.RingMember;

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.runtime;
 
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.daemon.config.RingConfig;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.daemon.peers.StorePeers;
 import io.ringdaemon.election.LeaderLock;
 import io.ringdaemon.member.RingMember;

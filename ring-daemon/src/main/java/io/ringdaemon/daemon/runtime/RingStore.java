@@ -2,6 +2,8 @@ package io.ringdaemon.daemon.runtime;
 
 import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
+import io.ringdaemon.daemon.node.Gossip;
+import io.ringdaemon.daemon.node.PlainProblems;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Key;

@@ -103,7 +103,7 @@ public final class StoreCredentials {
     watched.forEach(WatchedFiles::check);
   }
 
-  List<Finding> findings() {
+  public List<Finding> findings() {
     return watched.stream()
         .filter(files -> !files.failure().isEmpty())
         .map(

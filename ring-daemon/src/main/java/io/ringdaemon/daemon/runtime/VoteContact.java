@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.runtime;
 
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;

@@ -4,6 +4,8 @@ import io.ringdaemon.client.internal.HostDialer;
 import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.disk.VoteFile;
+import io.ringdaemon.daemon.node.Gossip;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.wire.Address;

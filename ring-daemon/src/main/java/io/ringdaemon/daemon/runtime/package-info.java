@@ -1,7 +1,4 @@
-/**
- * What a running daemon offers to features: its node, its rings and their stores. See {@link
- * io.ringdaemon.daemon.runtime.RingRuntime}.
- */
+/** The rings of a running daemon, and the stores that keep them. Begin with {@code RingRuntime}. */
 @NullMarked
 package io.ringdaemon.daemon.runtime;
 

@@ -1,7 +1,7 @@
 package io.ringdaemon.feature.drain;
 
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
-import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.feature.drain.DrainState.Drained;

@@ -1,8 +1,8 @@
 package io.ringdaemon.feature.drain;
 
 import io.ringdaemon.daemon.disk.CheckedLines;
-import io.ringdaemon.daemon.runtime.Gossip;
-import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.node.Gossip;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.feature.drain.Absences.State;

@@ -1,6 +1,6 @@
 package io.ringdaemon.feature.drain;
 
-import io.ringdaemon.daemon.runtime.OpenQuestions;
+import io.ringdaemon.daemon.node.OpenQuestions;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;

@@ -1,8 +1,8 @@
 package io.ringdaemon.feature.hosts;
 
 import io.ringdaemon.daemon.disk.DataDir;
-import io.ringdaemon.daemon.runtime.Gossip;
-import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.node.Gossip;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.Voters;
 import io.ringdaemon.election.Majority.VoterStatus;

@@ -2,8 +2,8 @@ package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.ValueFile;
-import io.ringdaemon.daemon.runtime.NodeContext;
-import io.ringdaemon.daemon.runtime.OpenQuestions;
+import io.ringdaemon.daemon.node.NodeContext;
+import io.ringdaemon.daemon.node.OpenQuestions;
 import io.ringdaemon.job.KeptErrors;
 import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.node.Courier;

@@ -1,7 +1,7 @@
 package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.daemon.disk.TableFile;
-import io.ringdaemon.daemon.runtime.ShortLeases;
+import io.ringdaemon.daemon.tables.ShortLeases;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobStatus;
 import io.ringdaemon.proto.JobRun;

@@ -2,7 +2,7 @@ package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.disk.TableFile;
-import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;

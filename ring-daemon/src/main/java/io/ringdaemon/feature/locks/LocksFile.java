@@ -1,11 +1,11 @@
 package io.ringdaemon.feature.locks;
 
 import io.ringdaemon.daemon.disk.ValueFile;
-import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.SavedLocks;
-import io.ringdaemon.member.CopyAge;
+import io.ringdaemon.table.CopyAge;
 import io.ringdaemon.table.NoDisk;
 import io.ringdaemon.table.internal.log.TableFormat;
 import io.ringdaemon.table.internal.log.TableFormat.Content;

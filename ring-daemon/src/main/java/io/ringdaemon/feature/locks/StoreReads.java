@@ -1,7 +1,7 @@
 package io.ringdaemon.feature.locks;
 
 import io.ringdaemon.command.Result;
-import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockTable;

@@ -3,7 +3,7 @@ package io.ringdaemon.feature.registrations;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringdaemon.collect.BoundedMap;
-import io.ringdaemon.daemon.runtime.OpenQuestions;
+import io.ringdaemon.daemon.node.OpenQuestions;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.World;

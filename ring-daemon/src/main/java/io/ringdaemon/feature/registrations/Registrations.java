@@ -2,9 +2,9 @@ package io.ringdaemon.feature.registrations;
 
 import io.ringdaemon.daemon.config.HostName;
 import io.ringdaemon.daemon.config.HostPort;
+import io.ringdaemon.daemon.node.Gossip;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
-import io.ringdaemon.daemon.runtime.Gossip;
-import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.node.NodeLife;

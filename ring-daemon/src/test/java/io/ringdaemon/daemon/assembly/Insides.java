@@ -1,7 +1,7 @@
 package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.daemon.config.DaemonConfig;
-import io.ringdaemon.daemon.runtime.Machine;
+import io.ringdaemon.daemon.node.Machine;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.metrics.Metrics;
 import java.util.Optional;

@@ -8,11 +8,11 @@ final class EtcdMutations {
   private static final String MAIN = "ring-daemon/src/main/java/io/ringdaemon/";
   private static final String CLIENT = MAIN + "store/etcd/client/";
   private static final String TRUST = MAIN + "store/etcd/ClusterTrust.java";
-  private static final String RULE = MAIN + "daemon/runtime/HistoryRule.java";
-  private static final String GUARD = MAIN + "daemon/runtime/EtcdGuard.java";
-  private static final String RULE_TEST = "daemon.runtime.HistoryRuleTest";
+  private static final String RULE = MAIN + "daemon/etcd/HistoryRule.java";
+  private static final String GUARD = MAIN + "daemon/etcd/EtcdGuard.java";
+  private static final String RULE_TEST = "daemon.etcd.HistoryRuleTest";
   private static final String TRUST_TEST = "store.etcd.ClusterTrustTest";
-  private static final String CLUSTERS_TEST = "daemon.runtime.EtcdClustersTest";
+  private static final String CLUSTERS_TEST = "daemon.etcd.EtcdClustersTest";
   private static final String LOGIN_TEST = "store.etcd.client.EtcdLoginTest";
 
   static final List<Mutation> ALL =
@@ -151,13 +151,13 @@ final class EtcdMutations {
               CLUSTERS_TEST),
           new Mutation(
               "etcd: nobody asks about the former cluster",
-              MAIN + "daemon/runtime/ClusterQuestions.java",
+              MAIN + "daemon/etcd/ClusterQuestions.java",
               "ids.former() != ClusterTrust.NONE",
               "false",
               CLUSTERS_TEST),
           new Mutation(
               "etcd: a peer's answer isn't noted",
-              MAIN + "daemon/runtime/ClusterQuestions.java",
+              MAIN + "daemon/etcd/ClusterQuestions.java",
               "if (millis >= 0) {",
               "if (false) {",
               CLUSTERS_TEST),
@@ -169,7 +169,7 @@ final class EtcdMutations {
               CLUSTERS_TEST),
           new Mutation(
               "etcd: saved IDs aren't read",
-              MAIN + "daemon/runtime/EtcdClusters.java",
+              MAIN + "daemon/etcd/EtcdClusters.java",
               "lines.contains(labelLine)",
               "false",
               "daemon.assembly.ReleasedTablesTest#theSavedIdOfEtcdStillKeepsAnotherClusterOut"),

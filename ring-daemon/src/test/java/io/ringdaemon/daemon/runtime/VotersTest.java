@@ -6,6 +6,8 @@ import io.ringdaemon.daemon.TwoAddresses;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.PeersFile;
 import io.ringdaemon.daemon.local.RealThreads;
+import io.ringdaemon.daemon.node.Gossip;
+import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
 import io.ringdaemon.gossip.mesh.scalecube.ScalecubeEngine;
 import io.ringdaemon.gossip.store.GossipConfig;

@@ -3,9 +3,11 @@ package io.ringdaemon.web.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.election.Majority.VoterStatus;
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.web.ExampleFeature;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.Views;
@@ -62,6 +64,20 @@ class TruthTest {
             new Finding(ProblemCode.VOTER_MISSING, Finding.Level.ALARM, "voter", alert, "", "")
                 .about(List.of("c")));
     service.with(OutageTest.ring("default"), "a");
+    for (String up : List.of("a", "b")) {
+      service.members.add(
+          new MemberStatus(
+              up,
+              Views.NOW,
+              "",
+              "alive",
+              "",
+              Views.NOW,
+              Views.NOW,
+              "",
+              Build.parse(""),
+              up.equals("a")));
+    }
     service.maintenance.put("c", Views.NOW.plus(Duration.ofMinutes(58)));
 
     for (String path : List.of("/", "/ring", "/health", "/memberlist", "/api/v1/health")) {

@@ -1,0 +1,128 @@
+package io.ringdaemon.daemon.tables;
+
+import io.ringdaemon.node.NodeLife;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The rule for which ring has a node's pools and elections, or its locks. Rings are named by their
+ * keys. Once a ring has had entries, they stay there. The first of these that exists counts:
+ *
+ * <ol>
+ *   <li>The ring that the longest-running daemon uses. So a daemon that starts follows the others.
+ *   <li>The ring that this node's disk names.
+ *   <li>The first ring that has entries in its store.
+ * </ol>
+ *
+ * <p>Until then the configuration decides. While that differs between hosts, two of them could each
+ * create the first entry in another ring. So a daemon <i>yields</i> if a member of its ring wants
+ * another one, and it grants nothing until all that want another ring have yielded.
+ *
+ * @param preferred the ring that the configuration gives them; it may not be usable
+ * @param usable the rings in which this node may keep them, in the order of preference
+ * @param kept the ring that this process has announced as used
+ * @param saved the ring with entries that this node ran last, according to its disk
+ * @param filled the rings that have entries in their stores, including tombstones
+ */
+record RingChoice(
+    String preferred,
+    List<String> usable,
+    Optional<String> kept,
+    Optional<String> saved,
+    Set<String> filled,
+    NodeLife self,
+    List<Peer> peers) {
+
+  private static final Comparator<NodeLife> BY_AGE =
+      Comparator.comparingLong(NodeLife::life).thenComparing(NodeLife::name);
+
+  /** What a daemon says about a ring. The order is part of a format (docs/dev/formats.md). */
+  enum Claim {
+    /** It has announced nothing yet, or is another program. */
+    SILENT,
+    /** It has no ring for them. */
+    NONE,
+    /** It would create the first entry there. */
+    WANTS,
+    /** It wants the ring, but grants nothing. */
+    YIELDS,
+    USES
+  }
+
+  /**
+   * Another daemon that shares a ring with this node.
+   *
+   * @param ring what its claim is about; may be empty
+   * @param memberOf those rings of this node in which it has an instance
+   */
+  record Peer(NodeLife node, boolean down, Claim claim, String ring, Set<String> memberOf) {}
+
+  /** Why a node grants nothing. */
+  enum Obstacle {
+    NONE,
+    /** The entries are in a ring that it can't use. */
+    RING_MISSING,
+    /** There are no entries yet, and another daemon wants another ring. */
+    RINGS_DIFFER
+  }
+
+  /** {@code cause}: the daemon behind the obstacle; empty if there is none, or it is this one. */
+  record Result(String ring, Claim claim, Obstacle obstacle, Optional<Peer> cause) {}
+
+  Result decide() {
+    Optional<String> own =
+        kept.or(() -> saved).or(() -> usable.stream().filter(filled::contains).findFirst());
+    String assumed = own.filter(usable::contains).orElse(preferred);
+    // Groups of hosts may have rings and pools of their own, and share yet another ring.
+    List<Peer> related =
+        peers.stream()
+            .filter(it -> it.memberOf.contains(assumed) || it.memberOf.contains(it.ring))
+            .sorted(Comparator.comparing(Peer::node, BY_AGE))
+            .toList();
+    List<Peer> running = related.stream().filter(it -> !it.down).toList();
+    return first(
+            related,
+            it -> it.claim == Claim.USES && (kept.isEmpty() || BY_AGE.compare(it.node, self) < 0))
+        .map(Peer::ring)
+        .or(() -> kept)
+        .or(() -> own)
+        .map(ring -> used(ring, related))
+        .orElseGet(() -> unused(assumed, running));
+  }
+
+  private Result used(String ring, List<Peer> related) {
+    if (!usable.contains(ring)) {
+      // Only what is on the disk is passed on, so that the claim ends when all files are deleted.
+      return saved.equals(Optional.of(ring))
+          ? new Result(ring, Claim.USES, Obstacle.RING_MISSING, Optional.empty())
+          : new Result(
+              ring, Claim.NONE, Obstacle.RING_MISSING, first(related, it -> it.ring.equals(ring)));
+    }
+    return new Result(ring, Claim.USES, Obstacle.NONE, Optional.empty());
+  }
+
+  private Result unused(String ring, List<Peer> running) {
+    if (!usable.contains(ring)) {
+      return new Result(ring, Claim.NONE, Obstacle.NONE, Optional.empty());
+    }
+    List<Peer> others =
+        running.stream()
+            .filter(it -> it.claim == Claim.WANTS || it.claim == Claim.YIELDS)
+            .filter(it -> !it.ring.equals(ring))
+            .toList();
+    Optional<Peer> member = first(others, it -> it.memberOf.contains(ring));
+    Optional<Peer> cause = member.or(() -> first(others, it -> it.claim == Claim.WANTS));
+    return new Result(
+        ring,
+        member.isPresent() ? Claim.YIELDS : Claim.WANTS,
+        cause.isPresent() ? Obstacle.RINGS_DIFFER : Obstacle.NONE,
+        cause);
+  }
+
+  private static Optional<Peer> first(List<Peer> peers, Predicate<Peer> wanted) {
+    return peers.stream().filter(wanted).findFirst();
+  }
+}
