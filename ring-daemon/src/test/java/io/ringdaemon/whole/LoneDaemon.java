@@ -49,8 +49,8 @@ public final class LoneDaemon implements Site.Driver, AutoCloseable {
     all.addAll(List.of(settings));
     cluster = new WholeCluster(1, Layout.ONE_HOST, all.toArray(String[]::new));
     cluster.poster =
-        (url, json, limit) ->
-            CompletableFuture.completedFuture(Poster.REAL.post(url, json, limit).join());
+        (url, headers, json, limit) ->
+            CompletableFuture.completedFuture(Poster.REAL.post(url, headers, json, limit).join());
     host = cluster.start().leader();
     RingRuntime ring = Insides.ring(host.daemon().orElseThrow(), "default").orElseThrow();
     world = host.loop().world();

@@ -61,10 +61,10 @@ class MessagesTest {
     Poster working = cluster.poster;
     boolean[] fails = {true};
     cluster.poster =
-        (url, json, limit) ->
+        (url, headers, json, limit) ->
             fails[0]
                 ? CompletableFuture.completedFuture(new HttpCall.Ended("status 503", false, "", ""))
-                : working.post(url, json, limit);
+                : working.post(url, headers, json, limit);
     leader.stopForRestart();
     leader.start();
     cluster.runFor(ofSeconds(30));

@@ -53,7 +53,7 @@ public final class WholeCluster implements AutoCloseable {
 
   /** Where the daemons' webhooks go. */
   Poster poster =
-      (url, json, limit) -> {
+      (url, headers, json, limit) -> {
         onMessage(json);
         return CompletableFuture.completedFuture(new HttpCall.Ended("", false, "", ""));
       };

@@ -39,7 +39,9 @@ public record HookConfig(
     @JsonProperty("discord")
     DISCORD,
     @JsonProperty("teams")
-    TEAMS
+    TEAMS,
+    @JsonProperty("google_chat")
+    GOOGLE_CHAT
   }
 
   public HookConfig {

@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Runs the hooks of a feature's events, one attempt at a time. The caller decides on retries. */
+/**
+ * Runs the hooks of a feature's events. The caller decides on retries. Attempts at a {@link Chat}
+ * that overlap are joined into one message.
+ */
 public interface EventHooks {
   /**
    * What has happened.
@@ -31,6 +34,6 @@ public interface EventHooks {
   /** Completes off the loop; empty if the hook has succeeded. */
   CompletionStage<Optional<Failure>> attempt(Event event, HookConfig hook);
 
-  /** Ends the hook that runs. */
+  /** Ends the attempts that run. */
   void stop();
 }

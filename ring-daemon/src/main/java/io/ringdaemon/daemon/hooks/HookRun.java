@@ -4,9 +4,6 @@ import io.ringdaemon.daemon.config.HookConfig;
 import io.ringdaemon.daemon.config.Redaction;
 import io.ringdaemon.daemon.local.Threads;
 import io.ringdaemon.daemon.process.BoundedRun;
-import io.ringdaemon.daemon.process.HttpCall;
-import io.ringdaemon.daemon.process.RetryAfter;
-import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.internal.Backoff;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -17,18 +14,31 @@ import java.util.concurrent.CompletableFuture;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Runs one hook at a time in each thread. Blocks; interrupting the thread ends the hook.
+ * Runs the commands and webhooks of a daemon. All its webhooks share one {@link Sender}.
  *
- * @param clock for a Retry-After that names a date
+ * <p><b>Threading:</b> any thread. Interrupting a thread that waits for a hook ends the hook.
  */
-public record HookRun(Threads threads, Poster poster, InstantSource clock) {
+public final class HookRun {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration MAX_PAUSE = Duration.ofMinutes(5);
-  private static final int MAX_DETAIL = 300;
+
+  private final Threads threads;
+  private final Sender sender;
+
+  /** {@code clock}: for a Retry-After that names a date. */
+  public HookRun(Threads threads, Poster poster, InstantSource clock) {
+    this.threads = threads;
+    this.sender = new Sender(threads, poster, clock);
+  }
+
+  Threads threads() {
+    return threads;
+  }
 
   /**
    * Runs {@code hook}, and repeats a webhook that fails as often as its {@code retries} say.
+   * Blocks.
    *
    * @param environment of a command
    * @param event for a webhook; see {@link Webhook#of}
@@ -37,9 +47,15 @@ public record HookRun(Threads threads, Poster poster, InstantSource clock) {
     return hook.webhook().isEmpty() ? command(hook, environment) : webhook(hook, event);
   }
 
-  /** The same without repeating. */
-  Result once(HookConfig hook, Map<String, String> environment, ObjectNode event) {
-    return hook.webhook().isEmpty() ? command(hook, environment) : post(hook, event);
+  /**
+   * Makes one attempt. It blocks for a command, but not for a webhook: see {@link
+   * Sender#sendWithBurst}.
+   */
+  CompletableFuture<Result> once(
+      HookConfig hook, Map<String, String> environment, ObjectNode event) {
+    return hook.webhook().isEmpty()
+        ? CompletableFuture.completedFuture(command(hook, environment))
+        : sender.sendWithBurst(hook, event);
   }
 
   /** Readers see a result, so what the command prints goes only to the log. */
@@ -50,18 +66,14 @@ public record HookRun(Threads threads, Poster poster, InstantSource clock) {
           System.Logger.Level.INFO,
           "The hook {0} has printed: {1}",
           hook.label(),
-          firstLine(Redaction.echoes(hook.command(), outcome.firstLine())));
+          Result.firstLine(Redaction.echoes(hook.command(), outcome.firstLine())));
     }
     if (outcome.interrupted() || outcome.code() == 0) {
       return new Result(outcome.interrupted() ? Result.Kind.CUT_SHORT : Result.Kind.OK, "");
     }
     return new Result(
         outcome.timedOut() ? Result.Kind.TIMEOUT : Result.Kind.FAILED,
-        firstLine(outcome.publicFailure(hook.timeout())));
-  }
-
-  private static String firstLine(String output) {
-    return Printable.text(output.lines().findFirst().orElse(""), MAX_DETAIL, '?');
+        Result.firstLine(outcome.publicFailure(hook.timeout())));
   }
 
   private Result webhook(HookConfig hook, ObjectNode event) {
@@ -72,7 +84,8 @@ public record HookRun(Threads threads, Poster poster, InstantSource clock) {
         return result;
       }
       try {
-        // The next hooks wait for this one, so its receiver can't ask for more than its timeout.
+        // The next hooks wait for this one. If the receiver's pause is longer than its timeout, the
+        // next attempt fails without a request.
         Duration asked = Collections.min(List.of(result.retryAfter(), hook.timeout()));
         threads.sleep(Collections.max(List.of(pauses.next(), asked)));
       } catch (InterruptedException stopped) {
@@ -82,20 +95,10 @@ public record HookRun(Threads threads, Poster poster, InstantSource clock) {
   }
 
   private Result post(HookConfig hook, ObjectNode event) {
-    Webhook request = Webhook.of(hook, event);
-    CompletableFuture<HttpCall.Ended> call =
-        poster.post(request.url(), request.body(), hook.timeout());
+    CompletableFuture<Result> call = sender.send(hook, event);
     try {
       threads.awaitEnd(call);
-      HttpCall.Ended outcome = threads.await(call);
-      String failure = request.failure(outcome);
-      if (failure.isEmpty()) {
-        return new Result(Result.Kind.OK, "");
-      }
-      return new Result(
-          outcome.timedOut() ? Result.Kind.TIMEOUT : Result.Kind.FAILED,
-          firstLine(failure),
-          RetryAfter.parse(outcome.retryAfter(), clock.instant()));
+      return threads.await(call);
     } catch (InterruptedException stopped) {
       call.cancel(true);
       return new Result(Result.Kind.CUT_SHORT, "");

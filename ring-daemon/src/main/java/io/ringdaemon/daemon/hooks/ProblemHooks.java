@@ -181,7 +181,8 @@ public final class ProblemHooks implements Feature {
         pauses.reset();
         failure = Optional.empty();
       } else {
-        notBefore = world.nanoTime() + pauses.next().toNanos();
+        notBefore =
+            world.nanoTime() + Math.max(pauses.next().toNanos(), result.retryAfter().toNanos());
         failure = Optional.of(result.line(OPTION, hook));
       }
     }

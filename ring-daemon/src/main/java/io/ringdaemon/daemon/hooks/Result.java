@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.hooks;
 
 import io.ringdaemon.daemon.config.HookConfig;
+import io.ringdaemon.text.Printable;
 import java.time.Duration;
 
 /**
@@ -10,6 +11,8 @@ import java.time.Duration;
  * @param retryAfter the pause that a webhook's receiver has asked for; zero if it hasn't
  */
 record Result(Kind kind, String detail, Duration retryAfter) {
+  private static final int MAX_DETAIL = 300;
+
   Result(Kind kind, String detail) {
     this(kind, detail, Duration.ZERO);
   }
@@ -25,6 +28,11 @@ record Result(Kind kind, String detail, Duration retryAfter) {
     Kind(String word) {
       this.word = word;
     }
+  }
+
+  /** Makes a {@link #detail} of any text. */
+  static String firstLine(String text) {
+    return Printable.text(text.lines().findFirst().orElse(""), MAX_DETAIL, '?');
   }
 
   /** For logs and warnings, such as "on_failure mail: failed: exit code 1". */

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,11 +53,13 @@ public final class HttpCall {
   }
 
   /** The same for a POST, through the proxy that the environment names for this URL, if any. */
-  public static CompletableFuture<Ended> post(HttpUrl url, String json, Duration limit) {
+  public static CompletableFuture<Ended> post(
+      HttpUrl url, Map<String, String> headers, String json, Duration limit) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder()
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString(json));
+    headers.forEach(request::header);
     Optional<EnvironmentProxy.Server> proxy;
     try {
       proxy = url.hasUnderscore() ? Optional.empty() : PROXY.of(url.uri());

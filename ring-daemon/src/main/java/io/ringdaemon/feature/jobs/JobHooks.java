@@ -28,7 +28,8 @@ import java.util.function.Supplier;
  * success, the next one repeats the event, with the same id.
  *
  * <p><b>Threading:</b> confined to the loop, unless a method says otherwise. <b>Bounds:</b> one
- * event is stored and one hook runs at a time; the others are found in the jobs again.
+ * event is stored and one hook runs at a time, apart from the attempts that {@link Deliveries} lets
+ * overlap. The other events are found in the jobs again.
  */
 final class JobHooks {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
@@ -158,6 +159,10 @@ final class JobHooks {
           hooks
               .attempt(JobEvents.described(attempt.job(), attempt.event()), attempt.hook())
               .thenApplyAsync(failure -> onAttempt(attempt, failure), world.loop());
+      if (attempt.mayOverlap()) {
+        deliveries.onOverlapping(attempt);
+        return CompletableFuture.completedStage(true);
+      }
     } else if (step instanceof Deliveries.Step.Store store) {
       achieved =
           submit(

@@ -398,7 +398,7 @@ rings:
       #   name: ""         # Shown in logs and events, at most 64 characters. Empty: the program, or the host of the webhook.
       #   command: []      # Program and arguments, for example [touch, /var/lib/ring-daemon/leader].
       #   webhook: ""      # URL that is sent a JSON object by POST.
-      #   format: auto     # Format of the webhook's body: json, slack, discord or teams. auto recognizes these services by their URLs.
+      #   format: auto     # Format of the webhook's body: json, slack, discord, teams or google_chat. auto recognizes these services by their URLs.
       #   timeout: 10s     # How long one attempt may take, 100ms to 10m.
       #   retries: 3       # How often a failed webhook is tried again, 0 to 10.
       on_leader_start: []

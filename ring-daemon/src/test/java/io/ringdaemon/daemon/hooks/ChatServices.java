@@ -19,22 +19,23 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Fakes for the webhooks of Slack, Discord and Teams, by their documented formats and limits. They
- * also refuse a message that would mention somebody or be read as markup.
+ * Fakes for the webhooks of Slack, Discord, Teams and Google Chat, by their documented formats and
+ * limits. They also refuse a message that would mention somebody or be read as markup.
  */
 public final class ChatServices implements AutoCloseable {
   /** Mentions in the syntax of each service, and markup. */
   public static final String MENTIONS =
-      "<!channel> <@U1> <!subteam^S1> @here @everyone <@&1> <at>a@b.example</at> &lt;!here&gt;"
+      "<!channel> <@U1> <!subteam^S1> @here @everyone <@&1> <users/all> <at>a@b.example</at> &lt;!here&gt;"
           + " &#64;all [x](http://y) *z* \\";
 
-  private static final Pattern MENTION = Pattern.compile("<[!@#]|<at>|@\\w|&#\\d+;");
+  private static final Pattern MENTION = Pattern.compile("<[!@#]|<at>|<users/|@\\w|&#\\d+;");
 
   private final Map<Format, List<String>> shown =
       Map.of(
           Format.SLACK, new CopyOnWriteArrayList<>(),
           Format.DISCORD, new CopyOnWriteArrayList<>(),
-          Format.TEAMS, new CopyOnWriteArrayList<>());
+          Format.TEAMS, new CopyOnWriteArrayList<>(),
+          Format.GOOGLE_CHAT, new CopyOnWriteArrayList<>());
   private final HttpServer server;
 
   public ChatServices() {
@@ -50,7 +51,7 @@ public final class ChatServices implements AutoCloseable {
   /** One for each service. */
   public List<HookConfig> hooks() {
     String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/";
-    return Stream.of(Format.SLACK, Format.DISCORD, Format.TEAMS)
+    return Stream.of(Format.SLACK, Format.DISCORD, Format.TEAMS, Format.GOOGLE_CHAT)
         .map(it -> new HookConfig("", List.of(), url + it, it, Duration.ofMinutes(1), 0))
         .toList();
   }
@@ -71,7 +72,8 @@ public final class ChatServices implements AutoCloseable {
         String text =
             switch (service) {
               case SLACK -> slack(body);
-              case DISCORD -> discord(body, String.valueOf(call.getRequestURI().getQuery()));
+              case DISCORD -> discord(body, call);
+              case GOOGLE_CHAT -> googleChat(body, bytes.length);
               default -> teams(body, bytes.length);
             };
         require(!MENTION.matcher(text).find(), "a mention");
@@ -92,13 +94,22 @@ public final class ChatServices implements AutoCloseable {
     return text.replace("&lt;", "<").replace("&gt;", ">").replace("&amp;", "&");
   }
 
-  private static String discord(JsonNode body, String query) {
+  private static String discord(JsonNode body, HttpExchange call) {
+    String query = String.valueOf(call.getRequestURI().getQuery());
+    String agent = String.valueOf(call.getRequestHeaders().getFirst("User-Agent"));
+    require(agent.matches("DiscordBot \\(.+, .+\\)"), "an unknown client");
     String content = body.path("content").asString("");
     require(!content.isEmpty() && content.length() <= 2_000, "no content, or too much");
     require(body.path("allowed_mentions").toString().equals("{\"parse\":[]}"), "mentions are on");
     require(query.contains("wait=true"), "errors wouldn't be reported");
     require(content.replaceAll("\\\\.", "").matches("[^*_~`|\\[\\\\]*"), "markup");
     return content.replaceAll("\\\\(.)", "$1");
+  }
+
+  private static String googleChat(JsonNode body, int bytes) {
+    require(List.copyOf(body.propertyNames()).equals(List.of("text")), "an unknown field");
+    require(bytes <= 32_000, "too large");
+    return body.path("text").asString("");
   }
 
   private static String teams(JsonNode body, int bytes) {
@@ -124,7 +135,7 @@ public final class ChatServices implements AutoCloseable {
                     "RichTextBlock",
                     "TextRun")),
         "no card with plain text");
-    return block.at("/inlines/0/text").asString("");
+    return String.join("\n", attachment.at("/content/body").findValuesAsString("text"));
   }
 
   private static void require(boolean condition, String otherwise) {

@@ -121,7 +121,8 @@ class ProblemReportTest {
             "", List.of(), "http://chat/", HookConfig.Format.DISCORD, Duration.ofSeconds(1), 0);
 
     String link = "http://10.0.0.5:7980/docs/runbooks.md#disk_failing";
-    assertThat(Webhook.of(discord, event.body()).body()).contains("Runbook: " + link + "\"");
+    assertThat(Webhook.of(discord, List.of(event.body())).body())
+        .contains("Runbook: " + link + "\"");
     assertThat(event.environment())
         .containsEntry("PROBLEM_RUNBOOK", link)
         .containsEntry("PROBLEM_EVENT", "problem_start");

@@ -33,7 +33,7 @@ class WebhookTest {
   }
 
   private static Result send(HookConfig hook, String text) {
-    return RealHooks.RUN.once(hook, Map.of(), event(text));
+    return RealHooks.RUN.run(hook, Map.of(), event(text));
   }
 
   private static List<List<String>> shownInChats(String text) {
@@ -69,11 +69,16 @@ class WebhookTest {
     "https://a.webhook.office.com/webhookb2/x, AUTO, type attachments",
     "https://a.westus.logic.azure.com:443/workflows/x, AUTO, reason text type attachments",
     "https://a.b.environment.api.powerplatform.com/x?sig=y, AUTO, reason text type attachments",
+    "https://a.chinaeast.logic.azure.cn/workflows/x, AUTO, reason text type attachments",
+    "https://a.api.gov.powerplatform.microsoft.us/powerautomate/automations/direct/x, AUTO, reason text type attachments",
+    "https://a.api.appsplatform.us:443/powerautomate/automations/direct/x, AUTO, reason text type attachments",
+    "https://chat.googleapis.com/v1/spaces/A/messages?key=k&token=t, AUTO, text",
     "https://notdiscord.com/api/webhooks/1/x, AUTO, reason text",
     "http://my_app:9000, AUTO, reason text"
   })
   void theUrlDecidesUnlessAFormatIsSet(String url, Format format, String fields) {
-    JsonNode body = JsonMapper.shared().readTree(Webhook.of(hook(url, format), event("a")).body());
+    JsonNode body =
+        JsonMapper.shared().readTree(Webhook.of(hook(url, format), List.of(event("a"))).body());
     assertThat(body.propertyNames()).containsExactly(fields.split(" "));
   }
 
@@ -81,12 +86,13 @@ class WebhookTest {
   @CsvSource({"#a, wait=true", "?thread_id=2, thread_id=2&wait=true", "?wait=false, wait=false"})
   void discordIsAskedToConfirm(String end, String query) {
     HookConfig hook = hook("https://discord.com/api/webhooks/1/x" + end, Format.AUTO);
-    assertThat(Webhook.of(hook, event("a")).url().uri()).hasQuery(query);
+    assertThat(Webhook.of(hook, List.of(event("a"))).url().uri()).hasQuery(query);
   }
 
   @Test
   void otherReceiversGetExactFieldsAndATextWithoutMentions() {
-    Webhook request = Webhook.of(hook("http://a/", Format.AUTO), event(ChatServices.MENTIONS));
+    Webhook request =
+        Webhook.of(hook("http://a/", Format.AUTO), List.of(event(ChatServices.MENTIONS)));
     JsonNode body = JsonMapper.shared().readTree(request.body());
     assertThat(body.path("reason").asString()).isEqualTo(ChatServices.MENTIONS);
     assertThat(body.path("text").asString()).doesNotContainPattern("<[!@a]|@\\w|&#|&lt;");
