@@ -251,7 +251,8 @@ public final class ApplicationRings {
                     "Lookups may name the wrong owners.",
                     "Raise -Xmx in JAVA_OPTS."))
             : List.of(),
-        RingStatus.OwnFailures.NONE);
+        RingStatus.OwnFailures.NONE,
+ /* usesReplicas= */ true);
   }
 
   /** See {@link RingRuntime#changed}. Fails for a ring that isn't followed. */

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.setup;
 
+import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.HostPort;
@@ -164,7 +165,9 @@ record NodeSetup(
   }
 
   String configuration() {
-    return configuration(recommended(List.of()));
+    // Whoever writes the option is warned of too few replicas, and most clusters use none.
+    boolean isDefault = cluster.ring().replicationFactor() == RingOptions.DEFAULT_REPLICATION_FACTOR;
+    return configuration(recommended(List.of()), /* writesReplicas= */ !isDefault);
   }
 
   /** What earlier releases wrote, which recommended other options. */
@@ -180,7 +183,7 @@ record NodeSetup(
             .sorted(Comparator.comparing(it -> ModuleDescriptor.Version.parse(it.since())))
             .toList();
     return IntStream.rangeClosed(0, byAge.size())
-        .mapToObj(count -> configuration(byAge.subList(0, count)))
+        .mapToObj(count -> configuration(byAge.subList(0, count), /* writesReplicas= */ true))
         .toList();
   }
 
@@ -210,7 +213,7 @@ record NodeSetup(
   }
 
   /** The options of a ring in a store come from the token, because all hosts must agree on them. */
-  private String configuration(List<RecommendedOption> options) {
+  private String configuration(List<RecommendedOption> options, boolean writesReplicas) {
     JoinToken.RingOptions ring = cluster.ring();
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -246,7 +249,9 @@ record NodeSetup(
     lines.add("  default:");
     lines.add(witness ? "    register: false" : "    num_tokens: " + ring.numTokens());
     lines.add("    key_hash: " + ring.keyHash());
+    if (writesReplicas) {
     lines.add("    replication_factor: " + ring.replicationFactor());
+}
     if (cluster.store().isPresent()) {
       lines.addAll(cluster.store().get().configuration(dir));
     } else {

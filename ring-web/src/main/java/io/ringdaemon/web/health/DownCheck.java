@@ -177,7 +177,7 @@ final class DownCheck extends RingCheck {
     if (!replicas.lookups()) {
       return " No key has a healthy owner, so key lookups fail.";
     }
-    if (replicas.wanted() == 1) {
+    if (replicas.wanted() == 1 || !status.usesReplicas()) {
       return " Other instances handle its keys.";
     }
     return replicas.lost() > 0

@@ -49,13 +49,15 @@ final class ReplicaCheck extends RingCheck {
               "This node works"
                   + (status.selfLeads() ? " and is the leader" : "")
                   + ", but it has no others to share keys with yet. Start a second one.",
-              replicas.wanted() == 1
+              replicas.wanted() == 1 || !status.usesReplicas()
                   ? ""
                   : "Replicated reads and writes need %d instances. To run a single node, set"
                           .formatted(replicas.needed())
                       + " replication_factor to 1.",
               List.of(),
               node.secondDaemon()));
+    } else if (!status.usesReplicas()) {
+      return;
     } else if (size < replicas.needed()) {
       add(
           ProblemCode.TOO_FEW_REPLICAS,

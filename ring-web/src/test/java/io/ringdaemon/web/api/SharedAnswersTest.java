@@ -97,7 +97,7 @@ final class SharedAnswersTest {
         now.lastContact(),
         now.events(),
         now.problems(),
-        now.own());
+        now.own(), now.usesReplicas());
   }
 
   @Test

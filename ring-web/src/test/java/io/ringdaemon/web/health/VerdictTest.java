@@ -209,6 +209,18 @@ final class VerdictTest {
   }
 
   @Test
+  void nobodyHearsOfReplicasWhoHasNotAskedForThem() {
+    FakeService service = new FakeService();
+    service.usesReplicas = false;
+
+    assertThat(of(service.with(Views.ring("a:ACTIVE:10"), "a")).first().level())
+        .isEqualTo(Level.WELL);
+    assertThat(of(service.with(Views.ring("a:ACTIVE:10 b:ACTIVE:20::dead"), "a")).findings())
+        .singleElement()
+        .satisfies(it -> assertThat(it.effect()).doesNotContainIgnoringCase("replica"));
+  }
+
+  @Test
   void firstDaemonIsNoAlarmAndNamesTheCommandForTheSecond() {
     FakeService service = new FakeService();
     service.secondDaemon = "ring-daemon run --join=127.0.0.1:7946";
