@@ -31,7 +31,7 @@ BALLAST = "ballast"
 # The referee itself causes these for minutes, and they would excuse every rest: its ballast has no workers, a service that was lost
 # twice counts as failing, as does an election after three crashes, killed daemons count as crashing, and frozen
 # leaders stall and step down.
-LASTING = re.compile(rf"{BALLAST}|^The table of \w+ is |^Jobs that are failing: scheduler\.$| keep crashing\.$| keeps crashing: |^Leaders stepped down|^Hosts that keep stalling")
+LASTING = re.compile(rf"{BALLAST}|^The table of \w+ is |^Services that (run again after a failure|fail and run nowhere): scheduler\.$| keep crashing\.$| keeps crashing: |^Leaders stepped down|^Hosts that keep stalling")
 KEPT_FILE = re.compile(r"(.+)\.(damaged|replaced|undone)(?:\.\d+)?")
 WORKS = {
     "billing": Work(),  # an election

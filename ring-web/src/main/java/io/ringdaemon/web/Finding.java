@@ -1,12 +1,14 @@
 package io.ringdaemon.web;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.TreeSet;
 
 /**
  * Something an operator should know: what is wrong, its effect, and what to do.
@@ -18,7 +20,6 @@ import java.util.stream.Stream;
  * @param command a command that helps; may be empty
  * @param hosts the nodes that it is about. If all of them are down, pages show it as a consequence
  *     of that. An empty name stands for a cause on no known node
- * @param names the things that it lists, such as jobs, if each of them is a problem of its own
  */
 public record Finding(
     ProblemCode code,
@@ -31,7 +32,7 @@ public record Finding(
     List<String> forget,
     String command,
     Set<String> hosts,
-    List<String> names,
+    Reporting reporting,
     Details details) {
   private static final int MAX_NAMES = 10;
   private static final Pattern NEXT_SENTENCE = Pattern.compile("(?<=\\.) (?=[A-Z])");
@@ -39,6 +40,18 @@ public record Finding(
   /** Where to learn more: a page for browsers, and a command for terminals. Either may be empty. */
   public record Details(String href, String command) {
     static final Details NONE = new Details("", "");
+  }
+
+  /**
+   * What the hook {@code on_problem} needs to know beside the text.
+   *
+   * @param kind tells apart the ways in which a problem with one code arises; may be empty
+   * @param stopsWork whether some of the users' work has stopped
+   * @param parts a finding for each thing that it lists, such as jobs, if each of them is a problem
+   *     of its own
+   */
+  public record Reporting(String kind, boolean stopsWork, List<Finding> parts) {
+    static final Reporting NONE = new Reporting("", false, List.of());
   }
 
   /** How bad. */
@@ -101,7 +114,7 @@ public record Finding(
         forget,
         command,
         Set.of(),
-        List.of(),
+        Reporting.NONE,
         Details.NONE);
   }
 
@@ -148,15 +161,13 @@ public record Finding(
 
   public Finding withSubject(String name) {
     return new Finding(
-        code, level, name, tag, what, effect, action, forget, command, hosts, names, details);
+        code, level, name, tag, what, effect, action, forget, command, hosts, reporting, details);
   }
 
-  /** With these sentences before its effect. */
-  public Finding leadingWith(List<String> sentences) {
-    String all =
-        Stream.concat(sentences.stream(), Stream.of(effect)).collect(Collectors.joining(" "));
+  public Finding withText(String newWhat, String newEffect, String newAction) {
     return new Finding(
-        code, level, subject, tag, what, all, action, forget, command, hosts, names, details);
+        code, level, subject, tag, newWhat, newEffect, newAction, forget, command, hosts, reporting,
+        details);
   }
 
   public Finding about(Collection<String> nodes) {
@@ -170,19 +181,41 @@ public record Finding(
         action,
         forget,
         command,
-        Set.copyOf(nodes),
-        names,
+        Collections.unmodifiableSet(new TreeSet<>(nodes)),
+        reporting,
         details);
   }
 
-  public Finding listing(List<String> listed) {
+  /** See {@link Reporting#parts}. */
+  public Finding listing(List<Finding> parts) {
+    return with(new Reporting(reporting.kind, reporting.stopsWork, parts));
+  }
+
+  /** See {@link Reporting#kind}. */
+  public Finding ofKind(String kind) {
+    return with(new Reporting(kind, reporting.stopsWork, reporting.parts));
+  }
+
+  public Finding stoppingWork() {
+    return stoppingWorkIf(true);
+  }
+
+  public Finding stoppingWorkIf(boolean stops) {
+    return with(new Reporting(reporting.kind, stops, reporting.parts));
+  }
+
+  public boolean stopsWork() {
+    return reporting.stopsWork;
+  }
+
+  private Finding with(Reporting next) {
     return new Finding(
-        code, level, subject, tag, what, effect, action, forget, command, hosts, listed, details);
+        code, level, subject, tag, what, effect, action, forget, command, hosts, next, details);
   }
 
   public Finding with(Details more) {
     return new Finding(
-        code, level, subject, tag, what, effect, action, forget, command, hosts, names, more);
+        code, level, subject, tag, what, effect, action, forget, command, hosts, reporting, more);
   }
 
   /** What to do, for a reader who can't follow a link. */

@@ -31,9 +31,9 @@ public interface HostPlans {
     return false;
   }
 
-  /** What has become of the work of these hosts, which are down, in whole sentences. */
-  default List<String> fateOfWork(Snapshot now, Set<String> down) {
-    return List.of();
+  /** What has stopped with these hosts, which are down. Only while there is a leader. */
+  default Loss fateOfWork(Snapshot now, Set<String> down) {
+    return new Loss(List.of(), List.of());
   }
 
   /** What would stop without a host, and what can't be known of that, in whole sentences. */
@@ -47,7 +47,10 @@ public interface HostPlans {
     return Map.of();
   }
 
-  /** Whether a job, pool or election of this name exists and isn't paused. */
+  /**
+   * Whether a job, pool or election of this name exists and isn't paused. An election needs a
+   * candidate.
+   */
   default boolean hasWork(String name) {
     return true;
   }

@@ -89,6 +89,22 @@ public enum ProblemCode {
     return scope;
   }
 
+  /** Whether its subject is a job, a pool or an election. */
+  public boolean isOfWork() {
+    return switch (this) {
+      case JOB_OVERDUE,
+          JOB_FAILING,
+          JOB_INCOMPLETE,
+          POOL_UNASSIGNED,
+          POOL_FAILING,
+          WORK_STUCK,
+          ELECTION_VACANT,
+          ELECTION_FAILING ->
+          true;
+      default -> false;
+    };
+  }
+
   /** As in {@code host_down}. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);

@@ -32,7 +32,8 @@ import java.util.Optional;
  * @param events newest first, at most 50
  * @param problems those that can't be seen from the other fields
  * @param own what has failed for this node's instance
- * @param usesReplicas whether its users want replicas. A ring of daemons shows that by a {@code replication_factor} in this node's configuration
+ * @param usesReplicas whether its users want replicas. A ring of daemons shows that by a {@code
+ *     replication_factor} in this node's configuration
  */
 public record RingStatus(
     Ring ring,

@@ -173,7 +173,7 @@ public final class FakeService implements Service {
             Stream.concat(ringProblems.stream(), Stream.of(alerts).map(FakeService::alert))
                 .toList(),
             own,
- usesReplicas);
+            usesReplicas);
     rings.put(view.name(), status);
     waiters.stream()
         .filter(waiter -> waiter.ring.equals(view.name()) && waiter.index < index)
@@ -332,6 +332,7 @@ public final class FakeService implements Service {
 
   /** Of rings that are put from now on. */
   public RingStatus.OwnFailures own = RingStatus.OwnFailures.NONE;
+
   public boolean usesReplicas = true;
 
   public Optional<Predecessor> predecessor = Optional.empty();

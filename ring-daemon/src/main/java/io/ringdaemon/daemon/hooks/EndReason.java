@@ -1,31 +1,18 @@
 package io.ringdaemon.daemon.hooks;
 
+import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.Snapshot;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /** Why a problem is no longer listed. Only a repair is called "Resolved". */
 enum EndReason {
   REPAIRED,
-  /** The host is still away, but an operator or {@code auto_forget} has removed it. */
+  /** The host is still away, but has left, or an operator or {@code auto_forget} has removed it. */
   FORGOTTEN,
-  /** The job, pool or election was removed or paused. */
+  /** The work was removed or paused, or no program asks for it any more. */
   REMOVED;
-
-  /** The problems that end when their work is removed. */
-  static final Set<ProblemCode> OF_WORK =
-      EnumSet.of(
-          ProblemCode.JOB_OVERDUE,
-          ProblemCode.JOB_FAILING,
-          ProblemCode.JOB_INCOMPLETE,
-          ProblemCode.POOL_UNASSIGNED,
-          ProblemCode.POOL_FAILING,
-          ProblemCode.WORK_STUCK,
-          ProblemCode.ELECTION_VACANT,
-          ProblemCode.ELECTION_FAILING);
 
   static EndReason of(ProblemReport ended, Snapshot now) {
     ProblemCode code = ended.finding().code();
@@ -33,7 +20,25 @@ enum EndReason {
     if (code == ProblemCode.HOST_DOWN || code == ProblemCode.MAINTENANCE_OVERDUE) {
       return isUp(subject, ended.finding().forget(), now) ? REPAIRED : FORGOTTEN;
     }
-    return OF_WORK.contains(code) && !now.plans().hasWork(subject) ? REMOVED : REPAIRED;
+    if (!missingHosts(ended, now).isEmpty()) {
+      return FORGOTTEN;
+    }
+    if (code == ProblemCode.LEAD_MISSING) {
+      return leaderHasProgram(subject, now) ? REPAIRED : REMOVED;
+    }
+    return code.isOfWork() && !now.plans().hasWork(subject) ? REMOVED : REPAIRED;
+  }
+
+  /** The hosts that had the problem, and can't show whether they still have it. */
+  static List<String> missingHosts(ProblemReport ended, Snapshot now) {
+    return ended.hosts().stream().filter(it -> !isUp(it, List.of(), now)).toList();
+  }
+
+  private static boolean leaderHasProgram(String ring, Snapshot now) {
+    return now.ring(ring)
+        .flatMap(it -> it.leaderId().flatMap(it.ring()::instance))
+        .filter(it -> it.desc().versions().containsKey(InstanceDesc.LEAD_PROGRAM))
+        .isPresent();
   }
 
   /** Instances of other programs name no host, so their problem is that of their ring. */

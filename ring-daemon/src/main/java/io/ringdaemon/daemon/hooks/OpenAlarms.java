@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -30,9 +32,15 @@ final class OpenAlarms {
   private static final int MAX_ALARMS = 2_000;
   private static final int MAX_TEXT = 300;
 
-  /** {@code hook}: a hash, because a URL may be a secret. */
+  /** {@code hook}: see {@link #idOf}. {@code hosts}: files of 0.11.0 lack them. */
   private record Line(
-      String hook, String code, String level, String subject, String what, List<String> kinds) {}
+      String hook,
+      String code,
+      String level,
+      String subject,
+      String what,
+      List<String> kinds,
+      @Nullable List<String> hosts) {}
 
   private final CheckedLines file;
   private final List<Line> inherited;
@@ -51,14 +59,17 @@ final class OpenAlarms {
     this.saved = List.copyOf(inherited);
   }
 
-  private static String idOf(HookConfig hook) {
+  /**
+   * Stays the same when other options of the hook change. A hash, because a URL may be a secret.
+   */
+  static String idOf(HookConfig hook) {
     return Long.toHexString(
         Hashes.fnv64((hook.command() + hook.webhook()).getBytes(StandardCharsets.UTF_8)));
   }
 
   /** What the last process has left open for this hook. It is handed out once. */
-  synchronized List<ProblemReport> take(HookConfig hook) {
-    List<Line> own = inherited.stream().filter(it -> it.hook.equals(idOf(hook))).toList();
+  synchronized List<ProblemReport> take(String hook) {
+    List<Line> own = inherited.stream().filter(it -> it.hook.equals(hook)).toList();
     inherited.removeAll(own);
     return own.stream().flatMap(OpenAlarms::report).toList();
   }
@@ -69,18 +80,20 @@ final class OpenAlarms {
         line.level.equals("critical") ? Finding.Level.ALARM : Finding.Level.WARNING;
     return Stream.of(ProblemCode.values())
         .filter(it -> it.word().equals(line.code))
+        .map(it -> new Finding(it, level, "", line.what, "", ""))
         .map(
             it ->
                 new ProblemReport(
                     line.subject,
-                    line.what,
-                    new Finding(it, level, "", line.what, "", ""),
+                    it,
+                    ProblemReport.Text.of(it),
                     true,
-                    new TreeSet<>(line.kinds)));
+                    new TreeSet<>(line.kinds),
+                    new TreeSet<>(Objects.requireNonNullElse(line.hosts, List.of()))));
   }
 
   /** Writes them if they have changed, or the last write has failed. */
-  synchronized void save(Map<HookConfig, List<ProblemReport>> open) {
+  synchronized void save(Map<String, List<ProblemReport>> open) {
     List<Line> lines =
         open.entrySet().stream()
             .flatMap(hook -> hook.getValue().stream().map(it -> line(hook.getKey(), it)))
@@ -95,15 +108,15 @@ final class OpenAlarms {
     }
   }
 
-  private static Line line(HookConfig hook, ProblemReport it) {
-    Finding finding = it.finding();
+  private static Line line(String hook, ProblemReport it) {
     return new Line(
-        idOf(hook),
-        finding.code().word(),
-        finding.level().apiWord(),
+        hook,
+        it.finding().code().word(),
+        it.severity().apiWord(),
         Printable.text(it.subject(), MAX_TEXT, ' '),
-        Printable.text(it.what(), MAX_TEXT, ' '),
-        List.copyOf(it.kinds()));
+        Printable.text(it.text().what(), MAX_TEXT, ' '),
+        List.copyOf(it.kinds()),
+        it.hosts().stream().map(host -> Printable.text(host, MAX_TEXT, ' ')).toList());
   }
 
   private synchronized void onWritten(Optional<Throwable> failure) {

@@ -1,5 +1,7 @@
 package io.ringdaemon.daemon.hooks;
 
+import static io.ringdaemon.daemon.hooks.ProblemReport.sentences;
+
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.NodeStatus;
@@ -7,14 +9,19 @@ import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.Snapshot;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -25,26 +32,39 @@ record ProblemEvent(ObjectNode body, Map<String, String> environment) {
   private static final int MAX_FIELD = 1_000;
 
   /** Chat services cut a text at 990 characters, and the link after this part must survive. */
-  private static final int MAX_SUMMARY = 620;
+  private static final int MAX_SUMMARY = 700;
+
+  /**
+   * So that a long text leaves room for the start of its effect, which says whether work goes on.
+   */
+  private static final int MAX_WHAT = 320;
+
+  private static final int MAX_ACTION = 250;
 
   private static final List<String> VARIABLES =
       List.of(
           "event", "code", "level", "subject", "what", "effect", "action", "runbook", "text",
           "reason");
 
-  /** {@code url}: of this daemon's pages. */
-  static ProblemEvent of(ProblemTracker.Message message, Snapshot now, String url) {
+  /**
+   * The event of a message.
+   *
+   * @param work whether work goes on, for an end
+   * @param url of this daemon's pages
+   */
+  static ProblemEvent of(ProblemTracker.Message message, Snapshot now, String work, String url) {
     String event = message.ended() ? "problem_end" : "problem_start";
     Function<ProblemReport, Optional<EndReason>> reasons =
         it -> Optional.of(it).filter(any -> message.ended()).map(ended -> EndReason.of(ended, now));
-    return of(event, message, summary(message, reasons), reasons, now.node(), url);
+    String summary = message.ended() ? ends(message, now, work) : starts(message.problems());
+    return of(event, message, summary, reasons, now.node(), url);
   }
 
   /** What {@code status --test-message} sends. */
   static ProblemEvent test(NodeStatus node, String url) {
     Finding test =
         Finding.notice(ProblemCode.INFO, "This is a test of on_problem.", "Nothing is wrong.", "");
-    var report = new ProblemReport(node.name(), test.what(), test, true);
+    var report = new ProblemReport(node.name(), test, true);
     var message =
         new ProblemTracker.Message(false, List.of(report), node.now().toEpochMilli(), false);
     return of(
@@ -105,11 +125,11 @@ record ProblemEvent(ObjectNode body, Map<String, String> environment) {
     Finding finding = problem.finding();
     return fields
         .put("code", finding.code().word())
-        .put("level", finding.level().apiWord())
+        .put("level", problem.text().level().apiWord())
         .put("subject", cut(problem.subject()))
-        .put("what", cut(problem.what()))
-        .put("effect", cut(finding.effect()))
-        .put("action", cut(finding.actionInTerminal()))
+        .put("what", cut(problem.text().what()))
+        .put("effect", cut(problem.text().effect()))
+        .put("action", cut(problem.text().action()))
         .put("runbook", url + finding.code().runbook());
   }
 
@@ -117,58 +137,99 @@ record ProblemEvent(ObjectNode body, Map<String, String> environment) {
     return Printable.text(text, MAX_FIELD, ' ');
   }
 
-  private static String summary(
-      ProblemTracker.Message message, Function<ProblemReport, Optional<EndReason>> reasons) {
-    List<ProblemReport> problems = message.problems();
-    ProblemReport first = problems.get(0);
-    Finding finding = first.finding();
-    if (message.ended()) {
-      String late = message.missed() ? "This couldn't be reported while it lasted. " : "";
-      Map<EndReason, List<ProblemReport>> byReason =
-          problems.stream()
-              .collect(
-                  Collectors.groupingBy(
-                      it -> reasons.apply(it).orElseThrow(), TreeMap::new, Collectors.toList()));
-      List<String> parts = new ArrayList<>();
-      byReason.forEach((reason, same) -> parts.add(0, end(reason, same))); // a repair comes last
-      return late + String.join(" ", parts);
+  /** With several problems, the effect and the action are those of the worst. */
+  private static String starts(List<ProblemReport> problems) {
+    ProblemReport.Text first = problems.get(0).text();
+    String label = first.level().word();
+    if (problems.size() == 1) {
+      return fitted(label + ": " + first.what(), first.effect(), first.action());
     }
-    String label = finding.level().word();
-    if (problems.size() > 1) {
-      return "%s, %d problems: %s %s"
-          .formatted(
-              label, whats(problems).size(), String.join(" ", whats(problems)), finding.effect())
-          .strip();
-    }
-    return "%s: %s %s %s"
-        .formatted(label, first.what(), finding.effect(), finding.actionInTerminal())
-        .strip();
+    String whats =
+        grouped(problems, it -> List.of(it.finding().code(), it.severity(), it.kinds())).stream()
+            .map(ProblemEvent::whatAll)
+            .collect(Collectors.joining(" "));
+    return fitted(
+        "%s, %d problems: %s".formatted(label, problems.size(), whats),
+        "About the first: " + first.effect(),
+        first.action());
   }
 
-  private static List<String> whats(List<ProblemReport> problems) {
-    return problems.stream().map(ProblemReport::what).distinct().toList();
+  private static String whatAll(List<ProblemReport> alike) {
+    String what = alike.get(0).text().what();
+    return alike.size() == 1
+        ? what
+        : "%s The same for %s.".formatted(what, subjects(alike.subList(1, alike.size())));
   }
 
-  private static String end(EndReason reason, List<ProblemReport> problems) {
-    ProblemReport first = problems.get(0);
-    String subjects =
-        Wording.names(problems.stream().map(ProblemReport::subject).distinct().toList());
-    String was = String.join(" ", whats(problems));
+  /** Shortens the effect, so that the action is never lost. */
+  private static String fitted(String what, String effect, String action) {
+    String start = Printable.text(what, MAX_WHAT, ' ');
+    String end = Printable.text(action, MAX_ACTION, ' ');
+    int room = MAX_SUMMARY - start.length() - end.length() - " … ".length();
+    return sentences(sentences(start, Printable.text(effect, Math.max(0, room), ' ')), end);
+  }
+
+  private static String ends(ProblemTracker.Message message, Snapshot now, String work) {
+    // A repair comes last, so that no message about anything else begins with "Resolved".
+    Map<EndReason, List<ProblemReport>> byReason = new TreeMap<>(Comparator.reverseOrder());
+    for (ProblemReport ended : message.problems()) {
+      byReason.computeIfAbsent(EndReason.of(ended, now), any -> new ArrayList<>()).add(ended);
+    }
+    StringJoiner text = new StringJoiner(" ");
+    if (message.missed()) {
+      text.add("This couldn't be reported while it lasted.");
+    }
+    byReason.forEach((reason, same) -> text.add(end(reason, same, now)));
+    return fitted("", text.toString(), work);
+  }
+
+  private static String end(EndReason reason, List<ProblemReport> problems, Snapshot now) {
+    String which =
+        grouped(problems, it -> it.finding().code()).stream()
+            .map(same -> same.get(0).finding().code().word() + " of " + subjects(same))
+            .collect(Collectors.joining("; "));
+    String was = problems.size() == 1 ? " It was: " + problems.get(0).text().what() : "";
     return switch (reason) {
       case REPAIRED ->
           problems.size() == 1
-              ? "Resolved: the problem %s of %s has ended. It was: %s"
-                  .formatted(first.finding().code().word(), subjects, was)
-              : "Resolved: %d problems have ended. They were: %s".formatted(problems.size(), was);
+              ? "Resolved: the problem %s has ended.%s".formatted(which, was)
+              : "Resolved: %d problems have ended: %s.".formatted(problems.size(), which);
       case FORGOTTEN ->
-          "Not repaired: %s %s still down, but forgotten, so the cluster has stopped waiting. Start or replace %s if you need %3$s."
-              .formatted(
-                  subjects,
-                  problems.size() == 1 ? "is" : "are",
-                  problems.size() == 1 ? "it" : "them");
+          problems.stream().allMatch(it -> it.hosts().isEmpty())
+              ? forgotten(problems)
+              : "Not known to be repaired, because %s left the cluster: %s.%s"
+                  .formatted(Wording.names(awayHosts(problems, now)), which, was);
       case REMOVED ->
-          "No longer reported, because it was paused or removed: %s. It was: %s"
-              .formatted(subjects, was);
+          "No longer reported, because the work was paused, removed or shut down: %s.%s"
+              .formatted(which, was);
     };
+  }
+
+  private static String forgotten(List<ProblemReport> hosts) {
+    boolean isOne = hosts.size() == 1;
+    return "Not repaired: %s %s still down, but forgotten, so the cluster has stopped waiting. Start or replace %s if you need %3$s."
+        .formatted(subjects(hosts), isOne ? "is" : "are", isOne ? "it" : "them");
+  }
+
+  private static List<String> awayHosts(List<ProblemReport> problems, Snapshot now) {
+    return problems.stream()
+        .flatMap(
+            it ->
+                it.hosts().isEmpty()
+                    ? Stream.of(it.subject())
+                    : EndReason.missingHosts(it, now).stream())
+        .distinct()
+        .toList();
+  }
+
+  private static String subjects(List<ProblemReport> problems) {
+    return Wording.names(problems.stream().map(ProblemReport::subject).distinct().toList());
+  }
+
+  private static Collection<List<ProblemReport>> grouped(
+      List<ProblemReport> problems, Function<ProblemReport, Object> key) {
+    return problems.stream()
+        .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
+        .values();
   }
 }

@@ -16,6 +16,7 @@ import io.ringdaemon.web.Service;
 import io.ringdaemon.web.Snapshot;
 import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.health.ProblemList;
+import io.ringdaemon.web.health.StateOfWork;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
@@ -23,6 +24,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,12 +57,17 @@ public final class ProblemHooks implements Feature {
     private record Hook(String hook, boolean ok, String answer) {}
   }
 
+  /** What one round has seen. */
+  private record Round(
+      Snapshot now, Collection<ProblemReport> present, HiddenProblems hidden, StateOfWork work) {}
+
   private final AtomicBoolean isTesting = new AtomicBoolean();
   private final World world;
   private final Metrics metrics;
   private final Supplier<List<HookConfig>> configured;
   private final String url;
-  private final Map<HookConfig, Receiver> receivers = new ConcurrentHashMap<>();
+  private final Map<String, Receiver> receivers =
+      new ConcurrentHashMap<>(); // by the ID of the hook
   private final OpenAlarms alarms;
   private final HookRun runner;
   private final ExecutorService rounds;
@@ -106,24 +113,33 @@ public final class ProblemHooks implements Feature {
   }
 
   private void check(Service daemon) {
-    List<HookConfig> hooks = configured.get();
-    receivers.keySet().retainAll(hooks);
-    hooks.forEach(hook -> receivers.computeIfAbsent(hook, Receiver::new));
+    Map<String, HookConfig> hooks = new LinkedHashMap<>();
+    configured.get().forEach(hook -> hooks.putIfAbsent(OpenAlarms.idOf(hook), hook));
+    receivers.keySet().retainAll(hooks.keySet());
     Snapshot now = daemon.snapshot();
-    Collection<ProblemReport> present = ProblemReport.of(now, ProblemList.of(now, daemon.gossip()));
-    receivers.values().forEach(receiver -> receiver.update(present, now));
+    ProblemList list = ProblemList.of(now, daemon.gossip());
+    Collection<ProblemReport> present = ProblemReport.of(now, list);
+    var seen =
+        new Round(
+            now,
+            present,
+            new HiddenProblems(now, list.downHosts(), present),
+            new StateOfWork(now, list));
+    hooks.forEach((id, hook) -> receivers.computeIfAbsent(id, Receiver::new).update(hook, seen));
     saveAlarms();
   }
 
   private void saveAlarms() {
-    Map<HookConfig, List<ProblemReport>> open = new HashMap<>();
+    Map<String, List<ProblemReport>> open = new HashMap<>();
     receivers.forEach((hook, receiver) -> open.put(hook, receiver.open()));
     alarms.save(open);
   }
 
-  /** One hook, and what it has been told. Its thread and the rounds take turns by its lock. */
+  /**
+   * One hook, and what it has been told, which a reload of its options keeps. Its thread and the
+   * rounds take turns by its lock.
+   */
   private final class Receiver {
-    private final HookConfig hook;
     private final ExecutorService thread = runner.threads().start("hooks-of-problems");
     private final ProblemTracker tracker;
     private final Backoff pauses = new Backoff(runner.threads().chance(), FIRST_PAUSE, MAX_PAUSE);
@@ -131,9 +147,8 @@ public final class ProblemHooks implements Feature {
     private long notBefore = world.nanoTime();
     private volatile Optional<String> failure = Optional.empty(); // of the latest run
 
-    Receiver(HookConfig hook) {
-      this.hook = hook;
-      this.tracker = new ProblemTracker(alarms.take(hook));
+    Receiver(String id) {
+      this.tracker = new ProblemTracker(alarms.take(id));
     }
 
     synchronized List<ProblemReport> open() {
@@ -142,24 +157,29 @@ public final class ProblemHooks implements Feature {
 
     /** A hook that works again needn't hear that it has failed. It hears what it has missed. */
     private boolean isAboutItself(ProblemReport report) {
-      return failure.map(ProblemHooks::failed).filter(report.finding()::equals).isPresent();
+      return failure
+          .map(it -> failed(it).what())
+          .filter(report.finding().what()::equals)
+          .isPresent();
     }
 
-    synchronized void update(Collection<ProblemReport> present, Snapshot now) {
-      boolean isInformed = now.node().notReady().isEmpty() && !ProblemReport.lacksLeader(now);
+    synchronized void update(HookConfig hook, Round seen) {
       tracker.update(
-          present.stream().filter(it -> !isAboutItself(it)).toList(), INTERVAL, isInformed);
+          seen.present.stream().filter(it -> !isAboutItself(it)).toList(),
+          INTERVAL,
+          seen.hidden.isInformed(),
+          seen.hidden::includes);
       if (!isRunning && !thread.isShutdown() && world.nanoTime() - notBefore >= 0) {
         Optional<ProblemTracker.Message> message = tracker.next();
         isRunning = message.isPresent();
-        message.ifPresent(it -> thread.execute(() -> deliver(it, now)));
+        message.ifPresent(it -> thread.execute(() -> deliver(hook, it, seen)));
       }
     }
 
-    private void deliver(ProblemTracker.Message message, Snapshot now) {
+    private void deliver(HookConfig hook, ProblemTracker.Message message, Round seen) {
       Result result = new Result(Result.Kind.FAILED, "internal error, see the log");
       try {
-        ProblemEvent event = ProblemEvent.of(message, now, url);
+        ProblemEvent event = ProblemEvent.of(message, seen.now, seen.work.summary(), url);
         long began = world.nanoTime();
         result = runner.run(hook, event.environment(), event.body());
         Hooks.count(metrics, "", OPTION, result, world.nanoTime() - began);
@@ -169,12 +189,13 @@ public final class ProblemHooks implements Feature {
             result.line(OPTION, hook),
             event.body().path("text").asString());
       } finally {
-        onResult(message, result);
+        onResult(hook, message, result);
       }
       saveAlarms();
     }
 
-    private synchronized void onResult(ProblemTracker.Message message, Result result) {
+    private synchronized void onResult(
+        HookConfig hook, ProblemTracker.Message message, Result result) {
       isRunning = false;
       if (result.ok()) {
         tracker.onDelivered(message);

@@ -1,41 +1,51 @@
 package io.ringdaemon.daemon.hooks;
 
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
- * Decides which messages one hook of {@code on_problem} gets, and when. A problem is announced once
- * it has lasted, and again if it becomes critical or work fails in another way. Its end is
- * announced only to a hook that has heard of it. A problem that was due and ended before the hook
- * could be told gets one message, about its end. Nothing else is queued: each message is made from
- * the problems as they are then.
+ * Holds the alarms of one hook of {@code on_problem}, and decides which messages it gets, and when.
+ * A problem is announced once it has lasted. It is announced again if it gets worse, if work fails
+ * in another way, or if work that had stopped runs again. Its end is announced only to a hook that
+ * has heard of it. A problem that was due and ended before the hook could be told gets one message,
+ * about its end. Nothing else is queued: each message is made from the problems as they are then.
  *
- * <p>Not knowing is no repair. A problem of work doesn't end while there is no leader, and one from
- * before a restart only once the daemon has been ready, with a leader, for {@link #LASTING}.
+ * <p>Not knowing is no repair. An alarm stays open while its problem is hidden, see {@link
+ * HiddenProblems}. One from before a restart ends only once the daemon has been ready, with a
+ * leader, for {@link #LASTING}.
  *
  * <p>Time passes only in {@link #update}, so a daemon that wakes from a pause doesn't take the
  * problems of that moment for lasting ones.
  *
- * <p><b>Threading:</b> one thread at a time. <b>Bounds:</b> {@link #MAX_PROBLEMS}; further ones
- * wait until others have ended.
+ * <p><b>Threading:</b> one thread at a time. <b>Bounds:</b> {@link #MAX_PROBLEMS}, and {@link
+ * #MAX_OF_A_KIND} with one code and level. Further ones wait until others have ended, and never
+ * displace an open alarm.
  */
 final class ProblemTracker {
   /** How long a problem must have been this daemon's to report. Short gaps don't reset that. */
   static final Duration LASTING = Duration.ofSeconds(30);
 
-  /** How long a problem must be gone to count as ended. */
+  /** How long a problem must be gone to count as ended, or be graver to count as worse. */
   static final Duration QUIET = Duration.ofSeconds(10);
 
-  /** How long it must be gone if it has come back twice, each time within {@link #MEMORY}. */
+  /**
+   * How long good news must wait if the problem has come back twice, each within {@link #MEMORY}.
+   */
   static final Duration QUIET_IF_FLAPPING = Duration.ofMinutes(10);
 
   static final int MAX_PROBLEMS = 1_000;
+
+  /** Thousands of failing jobs must leave room for other problems. */
+  static final int MAX_OF_A_KIND = 100;
 
   /** After this many messages in a row, each further one waits for {@link #PACE}. */
   private static final int BURST = 6;
@@ -51,52 +61,93 @@ final class ProblemTracker {
    * One run of the hook.
    *
    * @param problems the worst first; never empty
-   * @param round differs between two occurrences of a problem, but not between two attempts
+   * @param round differs between two messages about a problem, but not between two attempts
    * @param missed it tells of ends whose starts the hook has never got
    */
   record Message(boolean ended, List<ProblemReport> problems, long round, boolean missed) {}
 
-  private static final class Tracked {
-    ProblemReport latest;
-    ProblemReport sent; // in the last message; only counts while isAnnounced
-    long began; // the round in which this occurrence was first seen
-    Duration lasted = Duration.ZERO; // while it was this daemon's to report
-    Duration gone = Duration.ZERO; // zero while it is there
-    boolean isAnnounced; // and its end isn't
-    boolean isOwed; // it was due, and the hook hasn't heard of it
-    boolean isInherited; // announced by an earlier process
-    int announcements;
+  /** What the hook knows of a problem. */
+  private enum State {
+    /** Nothing, or that it has ended. It becomes OWED once it has lasted. */
+    UNTOLD,
+    /** Nothing, although a message is due. Its start makes it OPEN, and its end UNTOLD. */
+    OWED,
+    /** Its start. Its end makes it UNTOLD. */
+    OPEN,
+    /** Its start, from an earlier process. It becomes OPEN when this one has seen it for sure. */
+    INHERITED
+  }
 
-    Tracked(ProblemReport first) {
+  private static final class Alarm {
+    State state;
+    ProblemReport latest;
+    ProblemReport sent; // in the last message; only counts while it is open
+    long round; // for the ID of its next message
+    boolean isListed; // in the last update
+    Duration lasted = Duration.ZERO; // while it was this daemon's to report
+    Duration gone = Duration.ZERO; // zero while it is listed or hidden
+    Duration changed = Duration.ZERO; // for how long its severity has differed from the one sent
+    int announcements; // of its starts, and of work that ran again
+
+    Alarm(State state, ProblemReport first, long round) {
+      this.state = state;
       this.latest = first;
       this.sent = first;
+      this.round = round;
+    }
+
+    boolean isOpen() {
+      return state == State.OPEN || state == State.INHERITED;
+    }
+
+    boolean isFlapping() {
+      return isOpen() && announcements >= FLAPPING;
     }
 
     boolean hasEnded() {
-      return gone.compareTo(isAnnounced && announcements >= FLAPPING ? QUIET_IF_FLAPPING : QUIET)
-          >= 0;
+      return gone.compareTo(isFlapping() ? QUIET_IF_FLAPPING : QUIET) >= 0;
     }
 
-    boolean isDue(boolean ended) {
-      return ended
-          ? (isAnnounced || isOwed) && hasEnded()
-          : (!isAnnounced || latest.isWorseThan(sent))
-              && gone.isZero()
-              && latest.isOurs()
-              && (lasted.compareTo(LASTING) >= 0 || hasLasted());
+    boolean isEndDue() {
+      return state != State.UNTOLD && hasEnded();
+    }
+
+    boolean isStartDue() {
+      if (!isListed) {
+        return false;
+      }
+      if (isOpen() && latest.runsAgainAfter(sent)) {
+        return changed.compareTo(isFlapping() ? QUIET_IF_FLAPPING : LASTING) >= 0;
+      }
+      boolean isNews =
+          !isOpen()
+              || latest.failsInAnotherWayThan(sent)
+              || (latest.isGraverThan(sent) && changed.compareTo(QUIET) >= 0);
+      return isNews && latest.isOurs() && hasLasted();
     }
 
     /** A daemon that keeps crashing may never run for long enough. */
     boolean hasLasted() {
-      return latest.finding().code() == ProblemCode.DAEMON_CRASHING;
+      return lasted.compareTo(LASTING) >= 0
+          || latest.finding().code() == ProblemCode.DAEMON_CRASHING;
+    }
+
+    boolean isOver() {
+      return state == State.UNTOLD && hasEnded();
     }
 
     boolean canBeForgotten() {
-      return !isAnnounced && !isOwed && gone.compareTo(announcements == 0 ? QUIET : MEMORY) >= 0;
+      return isOver() && (announcements == 0 || gone.compareTo(MEMORY) >= 0);
     }
   }
 
-  private final Map<ProblemReport.Key, Tracked> problems = new LinkedHashMap<>();
+  private record Kind(ProblemCode code, Finding.Level level) {
+    static Kind of(ProblemReport report) {
+      return new Kind(report.finding().code(), report.severity());
+    }
+  }
+
+  private final Map<ProblemReport.Key, Alarm> alarms = new LinkedHashMap<>();
   private Duration debt = Duration.ZERO; // each message adds PACE, and time pays it off
   private long round;
   private Duration informed =
@@ -105,108 +156,152 @@ final class ProblemTracker {
   /** {@code open}: what an earlier process of this daemon has announced to the hook. */
   ProblemTracker(List<ProblemReport> open) {
     for (ProblemReport report : open) {
-      Tracked tracked = new Tracked(report);
-      tracked.isAnnounced = true;
-      tracked.isInherited = true;
-      tracked.announcements = 1;
-      problems.put(report.key(), tracked);
+      Alarm alarm = new Alarm(State.INHERITED, report, round);
+      alarm.announcements = 1;
+      alarms.put(report.key(), alarm);
     }
   }
 
   /** The problems whose end the hook must still be told. */
   List<ProblemReport> open() {
-    return problems.values().stream().filter(it -> it.isAnnounced).map(it -> it.sent).toList();
+    return alarms.values().stream()
+        .filter(Alarm::isOpen)
+        .map(it -> it.sent.withHostsOf(it.latest))
+        .toList();
   }
 
   /**
    * Takes all warnings that this daemon sees, {@code elapsed} after the last call.
    *
    * @param isInformed whether the daemon is ready, and sees a leader
+   * @param isHidden whether a problem that isn't present may still exist
    */
-  void update(Collection<ProblemReport> present, Duration elapsed, boolean isInformed) {
+  void update(
+      Collection<ProblemReport> present,
+      Duration elapsed,
+      boolean isInformed,
+      Predicate<ProblemReport> isHidden) {
     informed = isInformed ? informed.plus(elapsed) : Duration.ZERO;
     round++;
     debt = debt.compareTo(elapsed) > 0 ? debt.minus(elapsed) : Duration.ZERO;
     Map<ProblemReport.Key, ProblemReport> unknown = new LinkedHashMap<>();
     present.forEach(report -> unknown.put(report.key(), report));
-    problems.forEach(
-        (key, tracked) -> {
+    alarms.forEach(
+        (key, alarm) -> {
           ProblemReport report = unknown.remove(key);
+          alarm.isListed = report != null;
           if (report != null) {
-            see(tracked, report, elapsed);
-          } else if (canTellEnd(tracked)) {
-            tracked.gone = tracked.gone.plus(elapsed);
+            see(alarm, report, elapsed);
+          } else {
+            alarm.changed = Duration.ZERO;
+            alarm.gone = mayStillExist(alarm, isHidden) ? Duration.ZERO : alarm.gone.plus(elapsed);
           }
         });
-    problems.values().removeIf(Tracked::canBeForgotten);
-    for (ProblemReport report : unknown.values()) {
-      if (problems.size() < MAX_PROBLEMS) {
-        Tracked tracked = new Tracked(report);
-        tracked.began = round;
-        problems.put(report.key(), tracked);
+    alarms.values().removeIf(Alarm::canBeForgotten);
+    admit(unknown.values());
+  }
+
+  private boolean mayStillExist(Alarm alarm, Predicate<ProblemReport> isHidden) {
+    return switch (alarm.state) {
+      case UNTOLD -> false;
+      case OWED, OPEN -> isHidden.test(alarm.latest);
+      case INHERITED -> informed.compareTo(LASTING) < 0 || isHidden.test(alarm.latest);
+    };
+  }
+
+  private void see(Alarm alarm, ProblemReport report, Duration elapsed) {
+    if (alarm.isOver()) {
+      alarm.lasted = Duration.ZERO;
+    } else if (report.isOurs()) {
+      alarm.lasted = alarm.lasted.plus(elapsed);
+    }
+    boolean differs =
+        report.isGraverThan(alarm.sent)
+            || (report.runsAgainAfter(alarm.sent) && !informed.isZero());
+    alarm.changed = alarm.isOpen() && differs ? alarm.changed.plus(elapsed) : Duration.ZERO;
+    alarm.latest = alarm.state == State.UNTOLD ? report : report.withHostsOf(alarm.latest);
+    alarm.gone = Duration.ZERO;
+    if (alarm.state == State.INHERITED && informed.compareTo(LASTING) >= 0) {
+      alarm.state = State.OPEN;
+    } else if (alarm.state == State.UNTOLD && alarm.isStartDue()) {
+      alarm.state = State.OWED;
+    }
+  }
+
+  private void admit(Collection<ProblemReport> unknown) {
+    if (alarms.size() + unknown.size() > MAX_PROBLEMS) {
+      alarms.values().removeIf(Alarm::isOver);
+    }
+    Map<Kind, Integer> counts = new HashMap<>();
+    alarms.values().stream()
+        .filter(it -> !it.isOver())
+        .forEach(it -> counts.merge(Kind.of(it.latest), 1, Integer::sum));
+    for (ProblemReport report : unknown) {
+      if (alarms.size() < MAX_PROBLEMS
+          && counts.merge(Kind.of(report), 1, Integer::sum) <= MAX_OF_A_KIND) {
+        Alarm alarm = new Alarm(State.UNTOLD, report, round);
+        alarm.isListed = true;
+        alarms.put(report.key(), alarm);
       }
     }
   }
 
-  private boolean canTellEnd(Tracked tracked) {
-    if (tracked.isInherited) {
-      return informed.compareTo(LASTING) >= 0;
-    }
-    return !tracked.isAnnounced
-        || !informed.isZero()
-        || !EndReason.OF_WORK.contains(tracked.latest.finding().code());
-  }
-
-  private void see(Tracked tracked, ProblemReport report, Duration elapsed) {
-    if (!tracked.isAnnounced && !tracked.isOwed && tracked.hasEnded()) {
-      tracked.lasted = Duration.ZERO;
-      tracked.began = round;
-    } else if (report.isOurs()) {
-      tracked.lasted = tracked.lasted.plus(elapsed);
-    }
-    if (tracked.isAnnounced && report.isWorseThan(tracked.latest)) {
-      tracked.began = round; // receivers drop a message whose id they know
-    }
-    tracked.latest = report;
-    tracked.gone = Duration.ZERO;
-    tracked.isInherited &= informed.compareTo(LASTING) < 0;
-    tracked.isOwed |= !tracked.isAnnounced && tracked.isDue(false);
-  }
-
   /** The message to send now. It is due again until {@link #onDelivered} is called. */
   Optional<Message> next() {
-    return debt.compareTo(PACE.multipliedBy(BURST - 1)) > 0
-        ? Optional.empty()
-        : due(false, false).or(() -> due(true, false)).or(() -> due(true, true));
+    if (debt.compareTo(PACE.multipliedBy(BURST - 1)) > 0) {
+      return Optional.empty();
+    }
+    // An end names the work that is still stopped. If that had no alarm, nobody would hear of its
+    // return. So the end waits until such work runs, or has been announced.
+    boolean hasUntoldStop =
+        alarms.values().stream()
+            .anyMatch(it -> it.isListed && !it.isOpen() && it.latest.finding().stopsWork());
+    Predicate<Alarm> isEndDue =
+        it -> it.isEndDue() && (!hasUntoldStop || it.gone.compareTo(LASTING.plus(QUIET)) >= 0);
+    return message(Alarm::isStartDue)
+        .or(() -> message(isEndDue.and(Alarm::isOpen)))
+        .or(() -> message(isEndDue));
   }
 
-  private Optional<Message> due(boolean ended, boolean missed) {
-    List<Tracked> due =
-        problems.values().stream()
-            .filter(it -> it.isDue(ended) && (!ended || it.isOwed == missed))
-            .sorted(
-                Comparator.comparing(it -> it.latest.finding().level(), Comparator.reverseOrder()))
+  private Optional<Message> message(Predicate<Alarm> isDue) {
+    List<Alarm> due =
+        alarms.values().stream()
+            .filter(isDue)
+            .sorted(Comparator.comparing(it -> it.latest.text().level(), Comparator.reverseOrder()))
             .toList();
     if (due.isEmpty()) {
       return Optional.empty();
     }
     boolean isLastOfBurst = debt.compareTo(PACE.multipliedBy(BURST - 2)) > 0;
-    List<Tracked> sent = due.size() > MAX_SEPARATE || isLastOfBurst ? due : due.subList(0, 1);
+    List<Alarm> sent = due.size() > MAX_SEPARATE || isLastOfBurst ? due : due.subList(0, 1);
+    Alarm first = sent.get(0);
+    boolean ended = !first.isListed;
     return Optional.of(
-        new Message(ended, sent.stream().map(it -> it.latest).toList(), sent.get(0).began, missed));
+        new Message(
+            ended,
+            sent.stream()
+                .map(it -> ended && it.isOpen() ? it.latest.asEndOf(it.sent) : it.latest)
+                .toList(),
+            first.round,
+            ended && !first.isOpen()));
   }
 
   void onDelivered(Message message) {
     debt = debt.plus(PACE);
     for (ProblemReport report : message.problems) {
       // It may have been forgotten while a slow hook ran, but its end is owed now.
-      Tracked tracked = problems.computeIfAbsent(report.key(), any -> new Tracked(report));
-      tracked.sent = tracked.isAnnounced ? report.withKindsOf(tracked.sent) : report;
-      tracked.announcements += message.ended || tracked.isAnnounced ? 0 : 1;
-      tracked.isAnnounced = !message.ended;
-      tracked.isOwed = false;
-      tracked.isInherited = false;
-      tracked.lasted = message.ended ? Duration.ZERO : tracked.lasted;
+      Alarm alarm =
+          alarms.computeIfAbsent(report.key(), any -> new Alarm(State.UNTOLD, report, round));
+      if (message.ended) {
+        alarm.state = State.UNTOLD;
+        alarm.lasted = Duration.ZERO;
+      } else {
+        alarm.announcements += !alarm.isOpen() || report.runsAgainAfter(alarm.sent) ? 1 : 0;
+        alarm.sent = alarm.isOpen() ? report.withKindsOf(alarm.sent) : report;
+        alarm.state = State.OPEN;
+      }
+      alarm.changed = Duration.ZERO;
+      alarm.round = round + 1; // receivers drop a message whose ID they know
     }
   }
 }

@@ -5,6 +5,7 @@ import io.ringdaemon.gossip.mesh.peers.Problems;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.health.MemberFindings;
 import io.ringdaemon.web.health.Wording;
 
 /**
@@ -69,14 +70,15 @@ public final class PlainProblems {
           ProblemCode.GOSSIP_FAILING,
           Level.WARNING,
           text,
-          "All work goes on while that detour works.",
+          "The two hosts depend on that detour.",
           "");
     }
     return critical(
-        ProblemCode.GOSSIP_FAILING,
-        text,
-        "This node may miss changes of other hosts, and they may miss its own.",
-        "Check the other hosts, the gossip port between them, and their keys.");
+            ProblemCode.GOSSIP_FAILING,
+            text,
+            "This node may miss changes of other hosts, and they may miss its own.",
+            "Check the other hosts, the gossip port between them, and their keys.")
+        .ofKind(text.startsWith(Problems.NO_SEED) ? MemberFindings.NO_SEED : "");
   }
 
   public static Finding ofStore(String text) {

@@ -252,7 +252,7 @@ public final class ApplicationRings {
                     "Raise -Xmx in JAVA_OPTS."))
             : List.of(),
         RingStatus.OwnFailures.NONE,
- /* usesReplicas= */ true);
+        /* usesReplicas= */ true);
   }
 
   /** See {@link RingRuntime#changed}. Fails for a ring that isn't followed. */

@@ -111,14 +111,16 @@ final class LeadPrograms {
 
   private static Finding finding(String leader, List<String> waiting) {
     return new Finding(
-        ProblemCode.LEAD_MISSING,
-        Finding.Level.ALARM,
-        "lead missing",
-        "The program under \"ring-daemon lead\" runs nowhere: %s leads, but doesn't have it."
-            .formatted(Wording.shown(leader)),
-        "It waits on %s, and starts only on the leader's host.".formatted(Wording.names(waiting)),
-        "Start \"ring-daemon lead\" on %s, or run \"ring-daemon drain\" there."
-            .formatted(Wording.shown(leader)));
+            ProblemCode.LEAD_MISSING,
+            Finding.Level.ALARM,
+            "lead missing",
+            "The program under \"ring-daemon lead\" runs nowhere: %s leads, but doesn't have it."
+                .formatted(Wording.shown(leader)),
+            "It waits on %s, and starts only on the leader's host."
+                .formatted(Wording.names(waiting)),
+            "Start \"ring-daemon lead\" on %s, or run \"ring-daemon drain\" there."
+                .formatted(Wording.shown(leader)))
+        .stoppingWork();
   }
 
   /** Any thread. */

@@ -1,6 +1,5 @@
 package io.ringdaemon.daemon.setup;
 
-import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.HostPort;
@@ -17,6 +16,7 @@ import io.ringdaemon.daemon.console.JsonTree;
 import io.ringdaemon.daemon.setup.SetupFiles.Entry;
 import io.ringdaemon.daemon.setup.SetupFiles.Reader;
 import io.ringdaemon.gossip.mesh.wire.Address;
+import io.ringdaemon.ring.RingOptions;
 import java.lang.module.ModuleDescriptor;
 import java.net.Inet4Address;
 import java.nio.file.Files;
@@ -166,7 +166,8 @@ record NodeSetup(
 
   String configuration() {
     // Whoever writes the option is warned of too few replicas, and most clusters use none.
-    boolean isDefault = cluster.ring().replicationFactor() == RingOptions.DEFAULT_REPLICATION_FACTOR;
+    boolean isDefault =
+        cluster.ring().replicationFactor() == RingOptions.DEFAULT_REPLICATION_FACTOR;
     return configuration(recommended(List.of()), /* writesReplicas= */ !isDefault);
   }
 
@@ -250,8 +251,8 @@ record NodeSetup(
     lines.add(witness ? "    register: false" : "    num_tokens: " + ring.numTokens());
     lines.add("    key_hash: " + ring.keyHash());
     if (writesReplicas) {
-    lines.add("    replication_factor: " + ring.replicationFactor());
-}
+      lines.add("    replication_factor: " + ring.replicationFactor());
+    }
     if (cluster.store().isPresent()) {
       lines.addAll(cluster.store().get().configuration(dir));
     } else {

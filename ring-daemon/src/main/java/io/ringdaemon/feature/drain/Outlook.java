@@ -20,12 +20,14 @@ import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -182,25 +184,35 @@ final class Outlook implements HostPlans {
 
   /** Rings, leaders and locks have problems of their own, or need no host. */
   @Override
-  public List<String> fateOfWork(Snapshot now, Set<String> down) {
-    List<Work> placed = work().stream().filter(it -> it.kind() != Work.Kind.LOCK).toList();
-    if (placed.isEmpty()) {
-      return List.of();
-    }
-    if (now.rings().stream().anyMatch(it -> it.needsLeader() && it.leader().isEmpty())) {
-      return List.of("Jobs, pools and elections stop while there is no leader.");
-    }
+  public Loss fateOfWork(Snapshot now, Set<String> down) {
+    List<Work> held =
+        work().stream()
+            .filter(it -> it.kind() != Work.Kind.LOCK)
+            .filter(it -> !Collections.disjoint(it.places().held().keySet(), down))
+            .toList();
     boolean asks =
         now.members().size() <= MAX_HOSTS || now.rings().stream().anyMatch(RingStatus::selfLeads);
-    Impact impact =
-        Impact.of(
-            new Impact.Cluster(placed, List.of(), available(now), asks ? reports() : Map.of()),
-            down);
-    List<String> fate =
-        Impact.shortened(
-            Stream.concat(impact.stops().stream(), impact.unknown().stream()).toList(),
-            MAX_SENTENCES);
-    return fate.isEmpty() ? List.of("Jobs, pools and elections go on, on other hosts.") : fate;
+    Map<String, Impact.Report> known = asks && !held.isEmpty() ? reports() : Map.of();
+    Set<String> hosts = available(now);
+    Function<List<Work>, Impact> impactOn =
+        some -> Impact.of(new Impact.Cluster(some, List.of(), hosts, known), down);
+    Impact impact = impactOn.apply(held);
+    // A cron job counts as held by the host of its last run, but has nothing to move.
+    List<String> waiting =
+        held.stream()
+            .filter(it -> it.kind() != Work.Kind.CRON_JOB)
+            .filter(it -> !impactOn.apply(List.of(it)).moves().isEmpty())
+            .map(it -> "the " + it.kind().word() + " " + it.name())
+            .toList();
+    List<String> unknown = new ArrayList<>(impact.unknown());
+    if (!waiting.isEmpty()) {
+      unknown.add(
+          0,
+          "This work rests, and moves when its lease has ended: " + Wording.names(waiting) + ".");
+    }
+    return new Loss(
+        Impact.shortened(impact.stops(), MAX_SENTENCES),
+        Impact.shortened(unknown, impact.stops().isEmpty() ? MAX_SENTENCES : 1));
   }
 
   @Override
@@ -230,7 +242,13 @@ final class Outlook implements HostPlans {
 
   @Override
   public boolean hasWork(String name) {
-    return work().stream().anyMatch(it -> it.name().equals(name));
+    return work().stream()
+        .filter(it -> it.name().equals(name))
+        .anyMatch(it -> it.kind() != Work.Kind.ELECTION || hasCandidate(it.places()));
+  }
+
+  private static boolean hasCandidate(Work.Places places) {
+    return !places.held().isEmpty() || !places.room().isEmpty() || !places.failing().isEmpty();
   }
 
   /** A notice for each host in maintenance, or a warning once its time is over. */
@@ -253,7 +271,7 @@ final class Outlook implements HostPlans {
                           "overdue",
                           "%s isn't back from its maintenance, which should have ended at %s."
                               .formatted(name, When.at(until, now)),
-                          "Its work has moved to other hosts. No other host begins a safe drain meanwhile.",
+                          "No other host begins a safe drain meanwhile.",
                           "Start it, and run \"ring-daemon drain --undo\" there. If it is gone for good: ring-daemon forget "
                               + name);
               found.add(finding.withSubject(host));

@@ -188,8 +188,12 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
   }
 
   private Optional<Finding> warning(ProblemCode code, String what, String effect, String action) {
+    boolean rests = status() == Status.FAILING && leader().isEmpty();
     return Optional.of(
-        RingProblems.warning(code, status().word(), what, effect, action)
+        RingProblems.warning(
+                code, status().word(), what, (rests ? "Nobody leads now. " : "") + effect, action)
+            .ofKind(status().word())
+            .stoppingWorkIf(rests || code != ProblemCode.ELECTION_FAILING)
             .withSubject(name())
             .with(new Finding.Details(address().href(), "")));
   }

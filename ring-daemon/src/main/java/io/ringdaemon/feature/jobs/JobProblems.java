@@ -4,7 +4,6 @@ import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.daemon.tables.ShortLeases;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobStatus;
-import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.web.Finding;
@@ -17,7 +16,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** What is wrong with jobs, in the words of {@code status} and the health page. */
 final class JobProblems {
@@ -28,15 +26,13 @@ final class JobProblems {
   private JobProblems() {}
 
   static List<Finding> ofJobs(List<JobView> jobs) {
+    Map<JobTrouble, List<JobView>> troubled = new EnumMap<>(JobTrouble.class);
+    for (JobView job : jobs) {
+      JobTrouble.of(job)
+          .forEach(it -> troubled.computeIfAbsent(it, any -> new ArrayList<>()).add(job));
+    }
     List<Finding> problems = new ArrayList<>();
-    // A job can be overdue and failing at once, and each has its own remedy.
-    of(jobs.stream().filter(it -> it.overdue() || it.isStranded()), JobStatus.OVERDUE)
-        .ifPresent(problems::add);
-    Map<JobStatus, List<JobView>> warning = new EnumMap<>(JobStatus.class);
-    jobs.stream()
-        .filter(job -> job.warns() && job.status() != JobStatus.OVERDUE)
-        .forEach(job -> warning.computeIfAbsent(job.status(), any -> new ArrayList<>()).add(job));
-    warning.forEach((status, same) -> of(same.stream(), status).ifPresent(problems::add));
+    troubled.forEach((trouble, same) -> problems.add(trouble.finding(same)));
     wrongClock(jobs).ifPresent(problems::add);
     return problems;
   }
@@ -67,82 +63,6 @@ final class JobProblems {
       case UNKNOWN -> "not known to run";
       default -> status.word();
     };
-  }
-
-  private static Optional<Finding> of(Stream<JobView> jobs, JobStatus status) {
-    List<JobView> all = jobs.toList();
-    List<String> names = all.stream().map(JobView::name).toList();
-    if (names.isEmpty()) {
-      return Optional.empty();
-    }
-    String command = "ring-daemon jobs " + names.get(0);
-    String look = "See where and why: " + command;
-    String label = names.size() + " " + adjective(status);
-    String what = "Jobs that are %s: %s.".formatted(adjective(status), Wording.names(names));
-    Finding problem =
-        switch (status) {
-          case OVERDUE ->
-              warning(
-                  ProblemCode.JOB_OVERDUE,
-                  label,
-                  what,
-                  "No host has begun them in time, so their work isn't done.",
-                  "Check cron and the units on the hosts. If a job is no longer needed: "
-                      + command
-                      + " --remove");
-          case FAILING ->
-              warning(
-                  ProblemCode.JOB_FAILING,
-                  label,
-                  what,
-                  "Their last run failed, or they are lost again and again.",
-                  look);
-          case CONFLICT ->
-              warning(
-                  ProblemCode.JOB_INCOMPLETE,
-                  label,
-                  what,
-                  "A job didn't run, because another application, a line or program with another period, or a service has its name.",
-                  "If they do different work, give each its own name; if not, the same options. See which: "
-                      + command);
-          case OVERLAPPED ->
-              warning(
-                  ProblemCode.JOB_INCOMPLETE,
-                  label,
-                  what,
-                  "A run that wasn't renewed in time went on beside a later one.",
-                  "Check their work, and what kept the process from renewing. " + look);
-          case SKIPPED ->
-              warning(
-                  ProblemCode.JOB_INCOMPLETE,
-                  label,
-                  what,
-                  "A period or a due time has passed without a run.",
-                  "See when and why: " + command);
-          case UNKNOWN ->
-              warning(
-                  ProblemCode.JOB_INCOMPLETE,
-                  label,
-                  what,
-                  "This node has heard no leader for longer than their leases. Unless one leads out of its reach, they have stopped.",
-                  "Check the ring's leader and its voters, and this host's network.");
-          default ->
-              warning(
-                  ProblemCode.JOB_INCOMPLETE,
-                  label,
-                  what,
-                  "Their last run may not have finished its work.",
-                  look);
-        };
-    return Optional.of(
-        problem.listing(names).about(all.stream().map(JobProblems::lostOn).toList()));
-  }
-
-  /** Empty unless the last run of a cron job was lost. A lost service should have moved by now. */
-  private static String lostOn(JobView job) {
-    return !job.isService() && !job.overdue() && job.last().getState() == JobRun.State.LOST
-        ? job.last().getNode()
-        : "";
   }
 
   /** {@code cause}: why this node's last attempt failed; empty if it has made none. */
@@ -248,13 +168,14 @@ final class JobProblems {
             why ->
                 problems.add(
                     warning(
-                        ProblemCode.WORK_WAITING,
-                        "waiting",
-                        "Jobs wait, because " + why + ".",
-                        "None begins until then.",
-                        !ring.isGossiped()
-                            ? "Check the store: see docs/store-failures.md."
-                            : "Start the missing voters, and check their data_dir: see docs/jobs-reference.md.")));
+                            ProblemCode.WORK_WAITING,
+                            "waiting",
+                            "Jobs wait, because " + why + ".",
+                            "None begins until then.",
+                            !ring.isGossiped()
+                                ? "Check the store: see docs/store-failures.md."
+                                : "Start the missing voters, and check their data_dir: see docs/jobs-reference.md.")
+                        .stoppingWork()));
     return problems;
   }
 
@@ -279,12 +200,13 @@ final class JobProblems {
 
   private static Finding servicesWait(Instant until) {
     return warning(
-        ProblemCode.WORK_WAITING,
-        "services wait",
-        "Services wait until about %s, because the store was restored."
-            .formatted(until.truncatedTo(ChronoUnit.SECONDS)),
-        "One may still run on an unknown host until its lease and stop time are over. Cron jobs go on.",
-        "Wait. A daemon that restarts counts anew, and the leader's count decides.");
+            ProblemCode.WORK_WAITING,
+            "services wait",
+            "Services wait until about %s, because the store was restored."
+                .formatted(until.truncatedTo(ChronoUnit.SECONDS)),
+            "One may still run on an unknown host until its lease and stop time are over. Cron jobs go on.",
+            "Wait. A daemon that restarts counts anew, and the leader's count decides.")
+        .stoppingWork();
   }
 
   private static Finding leftOut(List<String> names) {

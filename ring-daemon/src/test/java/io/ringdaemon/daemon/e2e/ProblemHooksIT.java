@@ -68,7 +68,7 @@ class ProblemHooksIT {
       JsonNode event = events.get(0);
       URI link = URI.create(event.path("runbook").asString());
       assertThat(event.path("text").asString())
-          .startsWith("Critical: " + victim.name + " is down.")
+          .startsWith("Warning: " + victim.name + " is down. Work goes on.")
           .endsWith(link.toString());
       assertThat(link.getFragment()).isEqualTo("host_down");
       assertThat(other.ask(HttpRequest.newBuilder(link)).orElseThrow().body())
@@ -114,7 +114,7 @@ class ProblemHooksIT {
       node.signal("HUP");
 
       cluster.until(LIMIT, "the command has run", () -> heard.toFile().length() > 0);
-      assertThat(heard).content().startsWith("problem_start config_not_applied critical\n");
+      assertThat(heard).content().startsWith("problem_start config_not_applied warning\n");
       cluster.until(
           LIMIT,
           "the other hook is reported",

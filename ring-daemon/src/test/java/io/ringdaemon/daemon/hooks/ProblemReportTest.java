@@ -68,15 +68,17 @@ class ProblemReportTest {
     service.with(ring("ring-1:ACTIVE:1 x:ACTIVE:2::dead y:ACTIVE:3::dead z:ACTIVE:4"), "ring-1");
 
     assertThat(reported()).containsExactly("host_down x", "host_down y");
-    assertThat(ours()).extracting(ProblemReport::what).containsExactly("x is down.", "y is down.");
+    assertThat(ours())
+        .extracting(it -> it.text().what())
+        .containsExactly("x is down.", "y is down.");
   }
 
   @Test
   void eachFailingJobIsAProblemOfItsOwn() {
+    var failing = new Finding(ProblemCode.JOB_FAILING, Level.WARNING, "", "It fails.", "", "");
     service.ringProblems =
         List.of(
-            new Finding(ProblemCode.JOB_FAILING, Level.WARNING, "", "Two fail.", "", "")
-                .listing(List.of("backup", "report")));
+            failing.listing(List.of(failing.withSubject("backup"), failing.withSubject("report"))));
     service.with(ring("ring-1:ACTIVE:1"), "ring-1");
 
     assertThat(reported()).containsExactly("job_failing backup", "job_failing report");
@@ -115,7 +117,7 @@ class ProblemReportTest {
     service.alerts.add("a_b ".repeat(2_000));
     service.with(ring("ring-1:ACTIVE:1"), "ring-1");
     var message = new Message(false, ours(), 1, false);
-    ProblemEvent event = ProblemEvent.of(message, service.snapshot(), "http://10.0.0.5:7980");
+    ProblemEvent event = ProblemEvent.of(message, service.snapshot(), "", "http://10.0.0.5:7980");
     var discord =
         new HookConfig(
             "", List.of(), "http://chat/", HookConfig.Format.DISCORD, Duration.ofSeconds(1), 0);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class ProblemTrackerTest {
   private ProblemTracker tracker = new ProblemTracker(List.of());
   private boolean isInformed = true;
+  private boolean isHidden;
 
   /** Such as "30 start a": the second, the event, and the subjects. */
   private final List<String> sent = new ArrayList<>();
@@ -25,7 +26,7 @@ class ProblemTrackerTest {
 
   private static List<ProblemReport> reports(boolean isOurs, String... subjects) {
     Finding finding = new Finding(ProblemCode.HOST_DOWN, Level.ALARM, "", "Down.", "", "");
-    return Stream.of(subjects).map(it -> new ProblemReport(it, "Down.", finding, isOurs)).toList();
+    return Stream.of(subjects).map(it -> new ProblemReport(it, finding, isOurs)).toList();
   }
 
   private void during(int seconds, String... subjects) {
@@ -34,7 +35,7 @@ class ProblemTrackerTest {
 
   private void during(int seconds, List<ProblemReport> present) {
     for (int end = second + seconds; second < end; second += 2) {
-      tracker.update(present, Duration.ofSeconds(2), isInformed);
+      tracker.update(present, Duration.ofSeconds(2), isInformed, any -> isHidden);
       tracker.next().filter(any -> isReachable).ifPresent(this::deliver);
     }
   }
@@ -59,18 +60,18 @@ class ProblemTrackerTest {
   void aWarningThatBecomesCriticalIsAnnouncedOnceMore() {
     for (Level level : List.of(Level.WARNING, Level.ALARM, Level.WARNING, Level.ALARM)) {
       Finding finding = new Finding(ProblemCode.DISK_FAILING, level, "", "Full.", "", "");
-      during(60, List.of(new ProblemReport("a", "Full.", finding, true)));
+      during(60, List.of(new ProblemReport("a", finding, true)));
     }
     during(60);
 
-    assertThat(sent).containsExactly("30 start a", "60 start a", "248 end a");
+    assertThat(sent).containsExactly("30 start a", "68 start a", "248 end a");
   }
 
   @Test
   void workThatFailsInAnotherWayIsAnnouncedOnceMore() {
-    for (String tag : List.of("crashing workers", "1 failing", "2 failing", "crashing workers")) {
-      Finding finding = new Finding(ProblemCode.POOL_FAILING, Level.WARNING, tag, "Bad.", "", "");
-      during(60, List.of(new ProblemReport("a", "Bad.", finding, true)));
+    for (String kind : List.of("crashing workers", "failing", "failing", "crashing workers")) {
+      Finding finding = new Finding(ProblemCode.POOL_FAILING, Level.WARNING, "", "Bad.", "", "");
+      during(60, List.of(new ProblemReport("a", finding.ofKind(kind), true)));
     }
     during(60);
 
@@ -119,11 +120,11 @@ class ProblemTrackerTest {
   @Test
   void aStreamOfNewProblemsGivesOneMessageAMinuteAndLosesNone() {
     List<String> all = new ArrayList<>();
-    for (int i = 0; i < 150; i++) {
+    for (int i = 0; i < ProblemTracker.MAX_OF_A_KIND; i++) {
       all.add("h" + i);
       during(4, all.toArray(String[]::new));
     }
-    assertThat(sent).hasSizeBetween(10, 6 + 10);
+    assertThat(sent).hasSizeBetween(10, 6 + 7);
     during(120, all.toArray(String[]::new));
     assertThat(sent.stream().flatMap(it -> Stream.of(it.split(" ", -1)[2].split(",", -1))))
         .containsExactlyElementsOf(all);
@@ -160,9 +161,39 @@ class ProblemTrackerTest {
   }
 
   @Test
-  void problemsBeyondTheLimitWait() {
-    during(40, IntStream.range(0, 5_000).mapToObj(Integer::toString).toArray(String[]::new));
-    assertThat(sent.get(0).split(",", -1)).hasSize(ProblemTracker.MAX_PROBLEMS);
+  void problemsBeyondTheLimitWaitAndDisplaceNoAlarm() {
+    List<String> all =
+        new ArrayList<>(IntStream.range(1, 5_000).mapToObj("h%d"::formatted).toList());
+    during(40, all.toArray(String[]::new));
+    all.add(0, "first");
+    during(100, all.toArray(String[]::new));
+    assertThat(sent).hasSize(1);
+    assertThat(sent.get(0).split(",", -1)).hasSize(ProblemTracker.MAX_OF_A_KIND);
+
+    all.remove("h1");
+    during(100, all.toArray(String[]::new));
+    assertThat(sent.subList(1, sent.size())).containsExactly("148 end h1", "180 start first");
+  }
+
+  @Test
+  void aProblemThatIsHiddenDoesNotEnd() {
+    during(60, "a");
+    isHidden = true;
+    during(600);
+    isHidden = false;
+    during(60);
+    assertThat(sent).containsExactly("30 start a", "668 end a");
+  }
+
+  @Test
+  void workThatKeepsStoppingAndRunningAgainIsSoonOnlyReportedAsStopped() {
+    Finding failing = new Finding(ProblemCode.JOB_FAILING, Level.WARNING, "", "Bad.", "", "");
+    for (int i = 0; i < 20; i++) {
+      during(60, List.of(new ProblemReport("a", failing.stoppingWork(), true)));
+      during(60, List.of(new ProblemReport("a", failing, true)));
+    }
+    assertThat(sent)
+        .containsExactly("30 start a", "88 start a", "128 start a", "208 start a", "248 start a");
   }
 
   @Test

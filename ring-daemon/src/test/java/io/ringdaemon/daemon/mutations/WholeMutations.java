@@ -11,6 +11,7 @@ final class WholeMutations {
   private static final String STORIES = "whole.StoriesTest#";
   private static final String PROVEN = "whole.ProvenDrainTest#";
   private static final String MAINTENANCE = "whole.MaintenanceTest#";
+  private static final String MESSAGES = "whole.TrueMessagesTest#";
   private static final String BLACKOUTS = "whole.SimRefereeTest#whatWasConfirmedSurvivesBlackouts";
   private static final String FAULTS = "whole.SimRefereeTest#eachOfTheseFaultsIsSurvivedFiveTimes";
 
@@ -160,6 +161,18 @@ final class WholeMutations {
               "if (hasHooks && round.isDone()",
               "if (false && round.isDone()",
               FAULTS),
+          new Mutation(
+              "problems: a repair and a removal are swapped",
+              DAEMON + "daemon/hooks/EndReason.java",
+              "hasWork(subject) ? REMOVED : REPAIRED",
+              "hasWork(subject) ? REPAIRED : REMOVED",
+              MESSAGES + "onlyAJobThatHasSucceededIsRepaired"),
+          new Mutation(
+              "problems: a host that is away shows no problem",
+              DAEMON + "daemon/hooks/HiddenProblems.java",
+              "!Collections.disjoint(gone.hosts(), away)",
+              "false",
+              MESSAGES + "aDrainIsNotResolvedByAMaintenanceOrARestartOfItsReporter"),
           new Mutation(
               "routes: a follower answers /leader with 200",
               WEB + "api/LeaderApi.java",

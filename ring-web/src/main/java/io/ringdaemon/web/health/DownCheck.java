@@ -42,7 +42,9 @@ final class DownCheck extends RingCheck {
         !forget
             ? "Restart " + (single ? "it." : down.size() == size ? "them." : names(down) + ".")
             : single
-                ? "Restart it and it rejoins on its own. Forget it only if it isn't coming back."
+                ? "Restart "
+                    + names(down)
+                    + " and it rejoins on its own. Forget it only if it isn't coming back."
                 : "Restarted instances rejoin on their own. Forget only those that aren't coming"
                     + " back.";
     String action =
@@ -71,7 +73,12 @@ final class DownCheck extends RingCheck {
                     : "Check " + place() + " " + zone + ". " + action,
                 forget ? down.stream().map(Instance::id).toList() : List.of(),
                 "")
-            .about(down.stream().map(Instance::host).toList()));
+            .about(hosts(down))
+            .stoppingWorkIf(!onlyElects && (!replicas.lookups() || losesQuorums())));
+  }
+
+  private boolean losesQuorums() {
+    return status.usesReplicas() && replicas.wanted() > 1 && replicas.lost() > 0;
   }
 
   private boolean heartbeatsAreMissing() {
@@ -159,8 +166,10 @@ final class DownCheck extends RingCheck {
   private String partition() {
     boolean possible =
         status.leadership().filter(it -> it.strength().equals("advisory")).isPresent()
-            && (lostLeader().isPresent() || (down.size() > 1 && down.size() * 2 > size));
-    return possible ? " If this is a network partition, there may be two leaders." : "";
+            && (lostLeader().isPresent() || down.size() * 2 >= size);
+    return possible
+        ? " If this is a network partition, there may be two leaders, and work may run twice."
+        : "";
   }
 
   private String newLeader() {

@@ -38,25 +38,34 @@ final class InstanceCheck extends RingCheck {
                   "Drained for maintenance: " + names(drained) + ".",
                   "Drained instances take no work.",
                   "Afterwards, run \"ring-daemon drain --undo\" there.")
-              .about(drained.stream().map(Instance::host).toList()));
+              .about(hosts(drained)));
     }
     if (!failing.isEmpty()) {
       boolean single = failing.size() == 1;
-      add(
-          ProblemCode.INSTANCE_FAILING,
-          Level.WARNING,
-          failing.size() + " failing",
-          names(failing)
-              + (ofApplications
-                  ? (single ? " is failing." : " are failing.")
-                  : single ? " is failing its health check." : " are failing their health checks."),
-          (single ? Wording.capital(Wording.sentence(failing.get(0).health().detail())) + ". " : "")
-              + (onlyElects
-                  ? "A failing instance can't lead."
-                  : (replicas.lookups() ? "Other instances handle " : "No instance handles ")
-                      + (single ? "its" : "their")
-                      + " keys."),
-          "Check the application behind " + (single ? "it." : "them."));
+      findings.add(
+          new Finding(
+                  ProblemCode.INSTANCE_FAILING,
+                  Level.WARNING,
+                  failing.size() + " failing",
+                  names(failing)
+                      + (ofApplications
+                          ? (single ? " is failing." : " are failing.")
+                          : single
+                              ? " is failing its health check."
+                              : " are failing their health checks."),
+                  (single
+                          ? Wording.capital(Wording.sentence(failing.get(0).health().detail()))
+                              + ". "
+                          : "")
+                      + (onlyElects
+                          ? "A failing instance can't lead."
+                          : (replicas.lookups()
+                                  ? "Other instances handle "
+                                  : "No instance handles ")
+                              + (single ? "its" : "their")
+                              + " keys."),
+                  "Check the application behind " + (single ? "it." : "them."))
+              .about(hosts(failing)));
     }
   }
 
@@ -65,19 +74,21 @@ final class InstanceCheck extends RingCheck {
         with(Status.FAILING).stream().filter(InstanceCheck::waitsForCheck).toList();
     if (!waiting.isEmpty()) {
       boolean single = waiting.size() == 1;
-      add(
-          ProblemCode.INSTANCE_FAILING,
-          Level.WARNING,
-          waiting.size() + " waiting",
-          names(waiting)
-              + (single
-                  ? " stays JOINING until its health check passes."
-                  : " stay JOINING until their health checks pass."),
-          single
-              ? Wording.capital(Wording.sentence(waiting.get(0).health().detail()))
-                  + ". It handles no keys until then."
-              : "They handle no keys until then.",
-          "Start or repair the application behind " + (single ? "it." : "them."));
+      findings.add(
+          new Finding(
+                  ProblemCode.INSTANCE_FAILING,
+                  Level.WARNING,
+                  waiting.size() + " waiting",
+                  names(waiting)
+                      + (single
+                          ? " stays JOINING until its health check passes."
+                          : " stay JOINING until their health checks pass."),
+                  single
+                      ? Wording.capital(Wording.sentence(waiting.get(0).health().detail()))
+                          + ". It handles no keys until then."
+                      : "They handle no keys until then.",
+                  "Start or repair the application behind " + (single ? "it." : "them."))
+              .about(hosts(waiting)));
     }
   }
 
@@ -102,7 +113,7 @@ final class InstanceCheck extends RingCheck {
                           + " keys, but can't lead.",
                   "Wait a few seconds. %s will recover or be marked as down."
                       .formatted(single ? "It" : "They"))
-              .about(suspects.stream().map(Instance::host).toList()));
+              .about(hosts(suspects)));
     }
   }
 
@@ -140,13 +151,15 @@ final class InstanceCheck extends RingCheck {
           "It differs from the clocks of " + names(off) + ". Health checks aren't affected.",
           "Check time synchronization on this host first (chronyc tracking, timedatectl).");
     } else if (!off.isEmpty()) {
-      add(
-          ProblemCode.CLOCK_WRONG,
-          Level.WARNING,
-          "clock skew",
-          "The clock of " + names(off) + " differs from this node's.",
-          "Its timestamps are wrong. Health checks aren't affected.",
-          "Check time synchronization on both hosts (chronyc tracking, timedatectl).");
+      findings.add(
+          new Finding(
+                  ProblemCode.CLOCK_WRONG,
+                  Level.WARNING,
+                  "clock skew",
+                  "The clock of " + names(off) + " differs from this node's.",
+                  "Its timestamps are wrong. Health checks aren't affected.",
+                  "Check time synchronization on both hosts (chronyc tracking, timedatectl).")
+              .about(hosts(off)));
     }
   }
 

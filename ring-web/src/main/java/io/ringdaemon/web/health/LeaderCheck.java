@@ -8,7 +8,9 @@ import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.RingStatus;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /** Reports that a ring has no leader, and why. */
 final class LeaderCheck extends RingCheck {
@@ -17,6 +19,17 @@ final class LeaderCheck extends RingCheck {
 
   /** A suspicion is refuted within this time, unless it is right. */
   private static final Duration REFUTATION = Duration.ofSeconds(2);
+
+  static final String STOPPED_UNLESS_CUT_OFF =
+      "Work has stopped on this host. It can't tell whether it is only cut off; if not, all work has stopped.";
+
+  /** With these obstacles, this host may not hear of a leader. */
+  private static final Set<Obstacle.Kind> OUT_OF_TOUCH =
+      EnumSet.of(
+          Obstacle.Kind.CLUSTER_NOT_FOUND,
+          Obstacle.Kind.CUT_OFF,
+          Obstacle.Kind.HEARTBEAT_REFUSED,
+          Obstacle.Kind.TOO_FEW_VISIBLE);
 
   LeaderCheck(Facts facts) {
     super(facts);
@@ -40,7 +53,7 @@ final class LeaderCheck extends RingCheck {
               Level.WARNING,
               "no leader",
               "This daemon is late in confirming its lead.",
-              "Work that only the leader does has stopped.",
+              "New work waits, and running work goes on until its lease ends.",
               "If that lasts, check the load of its host, and the ring's events."));
       return;
     }
@@ -57,22 +70,57 @@ final class LeaderCheck extends RingCheck {
     findings.add(
         new Finding(
                 ProblemCode.NO_LEADER,
-                candidates && !electing ? Level.ALARM : Level.WARNING,
+                electing ? Level.WARNING : Level.ALARM,
                 "no leader",
                 "No leader for " + Wording.age(age) + ".",
-                2 * down.size() > size
-                    ? "This host reaches few others, so they may have a leader and go on working. Here, jobs, pools and the leader's work have stopped."
-                    : "Jobs, pools, elections and the leader's own work have stopped.",
-                (!candidates
-                        ? "No instance is ready to lead yet."
-                            + (with(Status.FAILING).isEmpty()
-                                ? ""
-                                : " If the health check tests a program that only the leader runs, use \"ring-daemon job --check\" instead.")
-                        : electing
-                            ? "A new leader usually takes over within seconds."
-                            : "Check the ring's events.")
-                    + obstacle)
-            .about(hostsThatCostTheLeader(leadership)));
+                electing
+                    ? "New work waits, and running work goes on until its lease ends."
+                    : mayBeLedElsewhere(status)
+                        ? STOPPED_UNLESS_CUT_OFF
+                        : "Jobs, pools, elections and the leader's own work have stopped.",
+                action(candidates, electing) + obstacle)
+            .about(hostsThatCostTheLeader(leadership))
+            .stoppingWorkIf(!electing));
+  }
+
+  private String action(boolean candidates, boolean electing) {
+    if (!electing && lacksVoters(status)) {
+      return "Start the missing voters, or repair the network. If most are gone for good, see docs/voters-reference.md.";
+    }
+    if (!electing && status.own().store()) {
+      return "Repair the store, or this host's path to it.";
+    }
+    if (!candidates) {
+      return "No instance is ready to lead yet."
+          + (with(Status.FAILING).isEmpty()
+              ? ""
+              : " If the health check tests a program that only the leader runs, use \"ring-daemon job --check\" instead.");
+    }
+    return electing
+        ? "A new leader usually takes over within seconds."
+        : "Check the ring's events.";
+  }
+
+  /** For a ring in which this host sees no leader: whether one may lead out of its reach. */
+  static boolean mayBeLedElsewhere(RingStatus status) {
+    return 2 * countDown(status) >= status.ring().instances().size()
+        || lacksVoters(status)
+        || status.own().store()
+        || status
+            .leadership()
+            .flatMap(Leadership::obstacle)
+            .filter(it -> OUT_OF_TOUCH.contains(it.kind()))
+            .isPresent();
+  }
+
+  static long countDown(RingStatus status) {
+    return status.ring().instances().stream().filter(it -> Status.of(it) == Status.DOWN).count();
+  }
+
+  /** Whether the ring has voters, and no majority of them answers this host. */
+  static boolean lacksVoters(RingStatus status) {
+    long missing = status.voters().stream().filter(it -> !it.problem().isEmpty()).count();
+    return missing > 0 && 2 * missing >= status.voters().size();
   }
 
   private List<String> hostsThatCostTheLeader(Leadership leadership) {

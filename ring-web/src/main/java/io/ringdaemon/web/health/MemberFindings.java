@@ -1,5 +1,6 @@
 package io.ringdaemon.web.health;
 
+import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
@@ -17,6 +18,9 @@ import java.util.stream.Stream;
 
 /** What gossip knows of other nodes, and no ring reports already. */
 public final class MemberFindings {
+  /** The {@link Finding.Reporting#kind} of the finding that no seed answers. */
+  public static final String NO_SEED = "no seed";
+
   private final Snapshot now;
   private final Set<String> reported = new HashSet<>(); // as down or suspect, by a ring
   private final List<String> dead;
@@ -44,7 +48,43 @@ public final class MemberFindings {
     boolean isAlone = now.members().stream().noneMatch(it -> it.up() && !it.self());
     List<String> away =
         Stream.concat(dead.stream(), now.plans().maintenance().keySet().stream()).toList();
-    return own.code() == ProblemCode.GOSSIP_FAILING && isAlone ? own.about(away) : own;
+    if (own.code() != ProblemCode.GOSSIP_FAILING || !isAlone) {
+      return own;
+    }
+    List<String> left = named("left");
+    return own.reporting().kind().equals(NO_SEED) && away.isEmpty() && !left.isEmpty()
+        ? own.withText(
+            "%s %s shut down, so %s is alone."
+                .formatted(
+                    Wording.names(left),
+                    left.size() == 1 ? "was" : "were",
+                    Wording.shown(now.node().name())),
+            "No other host can take over from it.",
+            "Start the daemon there. If that host is gone for good, take it out of memberlist.join_members.")
+        : own.about(away);
+  }
+
+  /** A voter that runs at another address needs a change of the list, not a repair. */
+  static Finding withNewAddress(Finding finding, RingStatus ring, Snapshot now) {
+    if (finding.code() != ProblemCode.VOTER_MISSING) {
+      return finding;
+    }
+    for (VoterStatus voter : ring.voters()) {
+      List<MemberStatus> running =
+          now.members().stream().filter(it -> it.up() && it.name().equals(voter.node())).toList();
+      if (finding.hosts().contains(voter.node())
+          && running.size() == 1
+          && !running.get(0).addr().equals(voter.address())) {
+        String address = running.get(0).addr();
+        return finding.withText(
+            "The voter %s has moved from %s to %s, and can't vote there."
+                .formatted(Wording.shown(voter.node()), voter.address(), address),
+            finding.effect(),
+            "Run this on every host: ring-daemon voters --remove=%s --add=%s"
+                .formatted(voter.address(), address));
+      }
+    }
+    return finding;
   }
 
   List<Finding> findings() {

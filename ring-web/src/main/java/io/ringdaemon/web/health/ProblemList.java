@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * All problems that a node knows of. The pages, the API, {@code status}, the metrics and the hook
- * {@code on_problem} show only this list, so they always agree.
+ * {@code on_problem} show only this list, so they always agree on what is wrong. The level of a
+ * message follows from {@link StateOfWork}.
  */
 public record ProblemList(List<Part> parts) {
   /** The seconds that changes may take to arrive, before that is a notice, and a warning. */
@@ -56,12 +57,12 @@ public record ProblemList(List<Part> parts) {
 
     /** The subjects of its messages. Each listed name and each host that is down gets its own. */
     public List<String> subjects() {
-      if (!finding.names().isEmpty()) {
-        return finding.names();
+      if (!finding.reporting().parts().isEmpty()) {
+        return finding.reporting().parts().stream().map(Finding::subject).toList();
       }
       return finding.code() != ProblemCode.HOST_DOWN || finding.hosts().isEmpty()
           ? List.of(subject())
-          : finding.hosts().stream().sorted().map(it -> it.isEmpty() ? subject() : it).toList();
+          : finding.hosts().stream().map(it -> it.isEmpty() ? subject() : it).toList();
     }
   }
 
@@ -74,7 +75,14 @@ public record ProblemList(List<Part> parts) {
       Snapshot now, Optional<GossipStatus> gossip, Function<RingStatus, Verdict> verdicts) {
     List<Part> rings = new ArrayList<>();
     for (RingStatus ring : now.rings()) {
-      rings.add(new Part(Source.RING, ring.name(), "", verdicts.apply(ring).aboutRing()));
+      rings.add(
+          new Part(
+              Source.RING,
+              ring.name(),
+              "",
+              verdicts.apply(ring).aboutRing().stream()
+                  .map(it -> MemberFindings.withNewAddress(it, ring, now))
+                  .toList()));
     }
     String self = now.node().name();
     var members = new MemberFindings(now, rings.stream().flatMap(it -> it.findings.stream()));
@@ -99,10 +107,15 @@ public record ProblemList(List<Part> parts) {
   /** The first problem about each host that is down says what has become of that host's work. */
   private ProblemList withFateOfWork(Snapshot now) {
     Set<String> open = downHosts();
+    if (open.isEmpty()) {
+      return this;
+    }
+    var work = new StateOfWork(now, this);
     UnaryOperator<Finding> told =
         it ->
             it.code() == ProblemCode.HOST_DOWN && it.isWarning() && open.removeAll(it.hosts())
-                ? it.leadingWith(now.plans().fateOfWork(now, it.hosts()))
+                ? it.withText(
+                    it.what(), (work.noteOn(it).work() + " " + it.effect()).strip(), it.action())
                 : it;
     return map(told);
   }

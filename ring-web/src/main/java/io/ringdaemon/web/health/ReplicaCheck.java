@@ -21,22 +21,26 @@ final class ReplicaCheck extends RingCheck {
     }
     String more = "Start another instance, or set a lower replication_factor.";
     if (ofApplications && ring.instances().stream().allMatch(Status::isGone)) {
-      add(
-          ProblemCode.TOO_FEW_REPLICAS,
-          Level.ALARM,
-          "lookups failing",
-          "All processes of this ring have died.",
-          "Key lookups are failing.",
-          "Start the application. If it is no longer needed: ring-daemon forget %s --all-unhealthy"
-              .formatted(ring.name()));
+      findings.add(
+          new Finding(
+                  ProblemCode.TOO_FEW_REPLICAS,
+                  Level.ALARM,
+                  "lookups failing",
+                  "All processes of this ring have died.",
+                  "Key lookups are failing.",
+                  "Start the application. If it is no longer needed: ring-daemon forget %s --all-unhealthy"
+                      .formatted(ring.name()))
+              .stoppingWork());
     } else if (!replicas.lookups()) {
-      add(
-          ProblemCode.TOO_FEW_REPLICAS,
-          Level.ALARM,
-          "lookups failing",
-          "Key lookups are failing.",
-          "No instance is healthy and active.",
-          "Start an instance.");
+      findings.add(
+          new Finding(
+                  ProblemCode.TOO_FEW_REPLICAS,
+                  Level.ALARM,
+                  "lookups failing",
+                  "Key lookups are failing.",
+                  "No instance is healthy and active.",
+                  "Start an instance.")
+              .stoppingWork());
     } else if (ofApplications) {
       return; // they have no quorums, and ApplicationLayout counts their replicas
     } else if (size == 1 && !node.secondDaemon().isEmpty() && !status.isDiscovered()) {
@@ -59,22 +63,28 @@ final class ReplicaCheck extends RingCheck {
     } else if (!status.usesReplicas()) {
       return;
     } else if (size < replicas.needed()) {
-      add(
-          ProblemCode.TOO_FEW_REPLICAS,
-          Level.WARNING,
-          "too few instances",
-          "Only %s running.".formatted(Wording.count(size, "instance is", "instances are")),
-          "Key lookups work, but replicated reads and writes need " + replicas.needed() + ".",
-          more);
+      findings.add(
+          new Finding(
+                  ProblemCode.TOO_FEW_REPLICAS,
+                  Level.WARNING,
+                  "too few instances",
+                  "Only %s running.".formatted(Wording.count(size, "instance is", "instances are")),
+                  "Key lookups work, but replicated reads and writes need "
+                      + replicas.needed()
+                      + ".",
+                  more)
+              .stoppingWork());
     } else if (replicas.lost() > 0 && replicas.wanted() > 1 && !layout.lacksZonesForQuorum()) {
-      add(
-          ProblemCode.TOO_FEW_REPLICAS,
-          Level.WARNING,
-          "too few replicas",
-          "Too few healthy replicas.",
-          "Key lookups work, but " + tooFewReplicas(),
-          "Repair the instances that \"ring-daemon ring %s\" doesn't show as healthy."
-              .formatted(ring.name()));
+      findings.add(
+          new Finding(
+                  ProblemCode.TOO_FEW_REPLICAS,
+                  Level.WARNING,
+                  "too few replicas",
+                  "Too few healthy replicas.",
+                  "Key lookups work, but " + tooFewReplicas(),
+                  "Repair the instances that \"ring-daemon ring %s\" doesn't show as healthy."
+                      .formatted(ring.name()))
+              .stoppingWork());
     } else if (size < replicas.wanted() && replicas.wanted() > DEFAULT_REPLICAS) {
       add(
           ProblemCode.TOO_FEW_REPLICAS,

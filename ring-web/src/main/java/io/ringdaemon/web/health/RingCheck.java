@@ -63,6 +63,10 @@ abstract class RingCheck {
     findings.add(new Finding(code, level, tag, what, effect, action));
   }
 
+  static List<String> hosts(List<Instance> instances) {
+    return instances.stream().map(Instance::host).toList();
+  }
+
   final List<Instance> with(Status wanted) {
     return ring.instances().stream().filter(one -> Status.of(one) == wanted).toList();
   }

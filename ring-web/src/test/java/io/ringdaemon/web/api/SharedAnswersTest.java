@@ -97,7 +97,8 @@ final class SharedAnswersTest {
         now.lastContact(),
         now.events(),
         now.problems(),
-        now.own(), now.usesReplicas());
+        now.own(),
+        now.usesReplicas());
   }
 
   @Test

@@ -32,7 +32,7 @@ final class MorePagesTest {
 
     assertThat(site.page("/health").body())
         .contains("<title>(3 problems) Health")
-        .contains("c is down.", "Every key still has", "Restart it")
+        .contains("c is down.", "Every key still has", "Restart c")
         .contains("Not ready: ring default: instance a is JOINING.")
         .contains("the disk is full");
   }
