@@ -96,6 +96,31 @@ class ProblemHooksIT {
   }
 
   @Test
+  void theMonitorIsCalledOnlyWhileAllIsWell() throws Exception {
+    HttpServer monitor = receiver();
+    String url = "http://127.0.0.1:" + monitor.getAddress().getPort();
+    String line =
+        Docs.block("problems.md", "crontab")
+            .replace("* * * * * root ", "")
+            .replace("https://monitor.example", url);
+    try (Cluster cluster = Cluster.of(1, folder);
+        Programs programs = new Programs(cluster, folder)) {
+      cluster.settled(cluster.nodes, LIMIT);
+      DaemonProcess node = cluster.nodes.get(0);
+      cluster.until(LIMIT, "the line succeeds", () -> programs.run(node, line).equals("0 "));
+      assertThat(events).hasSize(1);
+
+      assertThat(programs.run(node, "ring-daemon job trial --every=1h -- false")).startsWith("1 ");
+      assertThat(programs.run(node, line)).isEqualTo("1 ");
+      node.kill();
+      assertThat(programs.run(node, line)).isEqualTo("3 ");
+      assertThat(events).hasSize(1);
+    } finally {
+      monitor.stop(0);
+    }
+  }
+
+  @Test
   void aCommandHearsOfAProblemOfItsNodeAndAHookThatFailsIsOne() throws Exception {
     Path heard = folder.resolve("heard");
     Path config =
