@@ -1,7 +1,5 @@
 package io.ringdaemon.daemon.hooks;
 
-import static io.ringdaemon.daemon.hooks.ProblemReport.sentences;
-
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.NodeStatus;
@@ -166,7 +164,7 @@ record ProblemEvent(ObjectNode body, Map<String, String> environment) {
     String start = Printable.text(what, MAX_WHAT, ' ');
     String end = Printable.text(action, MAX_ACTION, ' ');
     int room = MAX_SUMMARY - start.length() - end.length() - " … ".length();
-    return sentences(sentences(start, Printable.text(effect, Math.max(0, room), ' ')), end);
+    return ProblemReport.sentences(start, Printable.text(effect, Math.max(0, room), ' '), end);
   }
 
   private static String ends(ProblemTracker.Message message, Snapshot now, String work) {

@@ -154,8 +154,8 @@ record ProblemReport(
     return new Text(note.level(), what, down.effect(), down.actionInTerminal());
   }
 
-  static String sentences(String first, String second) {
-    return (first + " " + second).strip();
+  static String sentences(String... texts) {
+    return Stream.of(texts).filter(it -> !it.isEmpty()).collect(Collectors.joining(" "));
   }
 
   /**

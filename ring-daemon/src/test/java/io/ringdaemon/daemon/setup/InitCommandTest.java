@@ -102,6 +102,7 @@ class InitCommandTest {
     assertThat(config().memberlist().joinMembers()).isEqualTo(hosts);
     assertThat(ring().keyHash().function()).isEqualTo(HashFunction.MIXED);
     assertThat(ring().numTokens()).isEqualTo(2048);
+    assertThat(ring().replicationFactor()).as("it is left out").isZero();
     assertThat(ring().leaderElection().voters()).isEqualTo(hosts.subList(0, 3));
     assertThat(state().values()).allMatch(file -> file.startsWith("------", 3));
   }
