@@ -506,6 +506,10 @@
           <version>3.7.0</version>
           <configuration>
             <forkCount>${test.forks}</forkCount>
+            <excludes>
+              <exclude>**/*$*</exclude>
+              <exclude>${left.out}</exclude> <!-- an earlier build may have compiled them -->
+            </excludes>
             <excludedGroups>${excludedGroups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx${test.heap} -XX:+UseSerialGC ${test.jit}</argLine>
@@ -525,6 +529,10 @@
           <version>3.7.0</version>
           <configuration>
             <groups>${it.groups}</groups>
+            <excludes>
+              <exclude>**/*$*</exclude>
+              <exclude>${left.out}</exclude>
+            </excludes>
             <excludedGroups>${it.excluded}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>false</redirectTestOutputToFile>
