@@ -112,7 +112,7 @@ public final class FakeService implements Service {
 
   private static Finding alert(String text) {
     return new Finding(
-        ProblemCode.DISK_FAILING,
+        text.contains("any seed") ? ProblemCode.GOSSIP_FAILING : ProblemCode.DISK_FAILING,
         Finding.Level.ALARM,
         "alert",
         Wording.stop(Wording.sentence(text)),

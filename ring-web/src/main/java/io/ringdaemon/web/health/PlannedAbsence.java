@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Words the problems that only a maintenance causes. They stay warnings, because the cluster
- * survives fewer failures meanwhile, but they ask for no repair. An overdue maintenance explains
- * nothing.
+ * survives fewer failures meanwhile, but they ask for no repair. What stops work stays critical,
+ * and an overdue maintenance explains nothing.
  */
 public final class PlannedAbsence {
   private static final Set<ProblemCode> EXPECTED =
@@ -24,10 +25,12 @@ public final class PlannedAbsence {
           ProblemCode.GOSSIP_FAILING);
 
   private final Instant now;
+  private final MemberFindings members;
   private final Map<String, Instant> ends = new TreeMap<>();
 
   public PlannedAbsence(Snapshot snapshot) {
     this.now = snapshot.node().now();
+    this.members = new MemberFindings(snapshot, Stream.empty());
     ends.putAll(snapshot.plans().maintenance());
     ends.values().removeIf(end -> !end.isAfter(now));
   }
@@ -38,12 +41,13 @@ public final class PlannedAbsence {
 
   /** The finding itself, unless all its hosts are in maintenance. */
   public Finding worded(Finding finding) {
-    if (finding.hosts().isEmpty()
-        || !EXPECTED.contains(finding.code())
-        || !ends.keySet().containsAll(finding.hosts())) {
+    if (ends.isEmpty() || !EXPECTED.contains(finding.code())) {
       return finding;
     }
-    List<String> hosts = finding.hosts().stream().sorted().toList();
+    List<String> hosts = List.copyOf(members.withCause(finding).hosts());
+    if (hosts.isEmpty() || !ends.keySet().containsAll(hosts)) {
+      return finding;
+    }
     String plan =
         "%s %s away for planned maintenance, until %s."
             .formatted(
@@ -54,12 +58,13 @@ public final class PlannedAbsence {
         finding.code() == ProblemCode.HOST_DOWN || finding.code() == ProblemCode.HOST_SUSPECT;
     return new Finding(
             finding.code(),
-            finding.isWarning() ? Finding.Level.WARNING : finding.level(),
+            finding.isWarning() && !finding.stopsWork() ? Finding.Level.WARNING : finding.level(),
             finding.tag().isEmpty() ? "" : "maintenance",
             plan,
             isAbsence ? finding.effect() : finding.headline() + " " + finding.effect(),
             "Once it is back, run \"ring-daemon drain --undo\" there, unless its reboot does that.")
         .withSubject(finding.subject())
+        .stoppingWorkIf(finding.stopsWork())
         .about(hosts);
   }
 }

@@ -93,6 +93,20 @@ class TruthTest {
   }
 
   @Test
+  void aHostWhosePeersAreAllInMaintenanceDoesNotComplainOfItsSeeds() {
+    service.alerts.add("can't reach any seed");
+    service.with(OutageTest.ring("default"), "a");
+    service.maintenance.put("c", Views.NOW.plus(Duration.ofMinutes(58)));
+
+    for (String path : List.of("/", "/ring", "/health")) {
+      assertThat(site.page(path).body())
+          .as(path)
+          .contains("away for planned maintenance")
+          .doesNotContain("verdict alarm");
+    }
+  }
+
+  @Test
   void forgetEndsAMaintenanceAsTheCommandDoes() {
     service.with(OutageTest.ring("default"), "a");
     service.maintenance.put("c", Views.NOW.plus(Duration.ofHours(1)));
