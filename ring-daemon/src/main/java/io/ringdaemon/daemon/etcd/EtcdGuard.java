@@ -90,7 +90,7 @@ public final class EtcdGuard {
   private Duration doubted = Duration.ZERO; // running time since doubtsSince
   private Duration waited = Duration.ZERO; // the part of that since a peer last disagreed
 
-  EtcdGuard(World world, Saved saved, List<String> configured) {
+  public EtcdGuard(World world, Saved saved, List<String> configured) {
     this.world = world;
     this.trust = new ClusterTrust(saved.ids, saved.revision, world::nanoTime);
     this.configured = configured.stream().map(OtherDaemons::word).sorted().toList();

@@ -35,8 +35,8 @@ public final class HookThread implements EventHooks {
   @Override
   public CompletionStage<Optional<Failure>> attempt(Event event, HookConfig hook) {
     long began = world.nanoTime();
-    return CompletableFuture.supplyAsync(() -> begin(event, hook), thread)
-        .thenCompose(ended -> ended)
+    return CompletableFuture.completedFuture(event)
+        .thenComposeAsync(it -> begin(it, hook), thread)
         .thenApply(result -> report(event, hook, result, began));
   }
 
