@@ -47,6 +47,10 @@ final class Outlook implements HostPlans {
 
   private static final int MAX_SENTENCES = 3;
 
+  /** This work stays with a lost host until its lease has ended. */
+  private static final Set<Work.Kind> LEASED =
+      Set.of(Work.Kind.SERVICE, Work.Kind.POOL, Work.Kind.ELECTION);
+
   private final Map<String, RingRuntime> rings;
   private final Absences absences;
   private final Supplier<List<Work>> workSource;
@@ -197,10 +201,9 @@ final class Outlook implements HostPlans {
     Function<List<Work>, Impact> impactOn =
         some -> Impact.of(new Impact.Cluster(some, List.of(), hosts, known), down);
     Impact impact = impactOn.apply(held);
-    // A cron job counts as held by the host of its last run, but has nothing to move.
     List<String> waiting =
         held.stream()
-            .filter(it -> it.kind() != Work.Kind.CRON_JOB)
+            .filter(it -> LEASED.contains(it.kind()))
             .filter(it -> !impactOn.apply(List.of(it)).moves().isEmpty())
             .map(it -> "the " + it.kind().word() + " " + it.name())
             .toList();
