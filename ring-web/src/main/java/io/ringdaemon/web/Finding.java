@@ -5,10 +5,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Something an operator should know: what is wrong, its effect, and what to do.
