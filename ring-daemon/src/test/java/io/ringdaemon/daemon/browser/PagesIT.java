@@ -58,7 +58,7 @@ class PagesIT {
 
   @Test
   void everyPageCanBeUsedAndTellsWhatItKnows() throws Exception {
-    PlaywrightAssertions.setDefaultAssertionTimeout(SOON.toMillis());
+    PlaywrightAssertions.setDefaultAssertionTimeout((double) SOON.toMillis());
     try (Cluster started = new Cluster(folder);
         Chromium browser = new Chromium()) {
       cluster = started;

@@ -25,7 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class ChatServices implements AutoCloseable {
   /** Mentions in the syntax of each service, and markup. */
   public static final String MENTIONS =
-      "<!channel> <@U1> <!subteam^S1> @here @everyone <@&1> <users/all> <at>a@b.example</at> &lt;!here&gt;"
+      "<!channel> <@U1> <!subteam^S> @here @everyone <@&1> <users/all> <at>a@b</at> &lt;!here&gt;"
           + " &#64;all [x](http://y) *z* \\";
 
   private static final Pattern MENTION = Pattern.compile("<[!@#]|<at>|<users/|@\\w|&#\\d+;");

@@ -32,7 +32,7 @@ export const keyOf = (node) =>
   node.nodeType === Node.ELEMENT_NODE ? JSON.stringify([node.tagName, node.id || node.dataset.key || meaning(node)]) : node.nodeName;
 
 const copyAttributes = (old, next) => {
-  for (const { name } of [...old.attributes]) {
+  for (const name of old.getAttributeNames()) {
     if (!next.hasAttribute(name) && !OWN_ATTRIBUTES.has(name)) old.removeAttribute(name);
   }
   for (const { name, value } of next.attributes) {
