@@ -235,6 +235,37 @@ class TrueMessagesTest {
   }
 
   @Test
+  void aVoterInMaintenanceIsNoNewsToDaemonsThatHaveRestarted() {
+    start(Layout.THREE_VOTERS);
+    other.drainSafely("1h");
+    other.stop();
+    for (SimHost host : cluster.others(other)) {
+      cluster.runFor(ofMinutes(1));
+      host.stopForRestart();
+      host.start();
+    }
+    cluster.runFor(ofMinutes(2));
+
+    assertThat(told()).isEmpty();
+    assertThat(leader.problems().toString())
+        .contains(other + " is away for planned maintenance")
+        .doesNotContain("critical");
+  }
+
+  @Test
+  void aFailedDrainIsNotResolvedByARestart() {
+    start(Layout.TWO_HOSTS);
+    other.change("DELETE", "/api/v1/drain?failed=Why.", "");
+    cluster.runFor(ofMinutes(1));
+    other.stopForRestart();
+    other.start();
+    cluster.runFor(ofMinutes(3));
+
+    assertThat(told()).containsExactly("drain_failed warning", "drain_failed cleared");
+    assertThat(texts()).noneMatch(it -> it.contains("Resolved"));
+  }
+
+  @Test
   void aFailingCheckIsNotResolvedByTheDeathOfItsHost() {
     start(Layout.FIVE_HOSTS, "rings.default.auto_forget.after=2m");
     Troubles.reportCheck(other, "the replica is behind");

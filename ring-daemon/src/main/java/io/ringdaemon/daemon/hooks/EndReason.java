@@ -12,7 +12,9 @@ enum EndReason {
   /** The host is still away, but has left, or an operator or {@code auto_forget} has removed it. */
   FORGOTTEN,
   /** The work was removed or paused, or no program asks for it any more. */
-  REMOVED;
+  REMOVED,
+  /** A drain that had failed was repeated or undone, or its daemon has restarted. */
+  CLEARED;
 
   static EndReason of(ProblemReport ended, Snapshot now) {
     ProblemCode code = ended.finding().code();
@@ -22,6 +24,9 @@ enum EndReason {
     }
     if (!missingHosts(ended, now).isEmpty()) {
       return FORGOTTEN;
+    }
+    if (code == ProblemCode.DRAIN_FAILED) {
+      return CLEARED;
     }
     if (code == ProblemCode.LEAD_MISSING) {
       return leaderHasProgram(subject, now) ? REPAIRED : REMOVED;

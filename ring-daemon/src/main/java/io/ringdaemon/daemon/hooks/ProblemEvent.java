@@ -200,6 +200,9 @@ record ProblemEvent(ObjectNode body, Map<String, String> environment) {
       case REMOVED ->
           "No longer reported, because the work was paused, removed or shut down: %s.%s"
               .formatted(which, was);
+      case CLEARED ->
+          "No longer reported, because the drain was repeated or undone, or the daemon restarted: %s. Check that the host got its update."
+              .formatted(which);
     };
   }
 

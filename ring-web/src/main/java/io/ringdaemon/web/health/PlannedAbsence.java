@@ -1,5 +1,6 @@
 package io.ringdaemon.web.health;
 
+import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.Snapshot;
@@ -24,11 +25,13 @@ public final class PlannedAbsence {
           ProblemCode.VOTER_MISSING,
           ProblemCode.GOSSIP_FAILING);
 
+  private final Snapshot snapshot;
   private final Instant now;
   private final MemberFindings members;
   private final Map<String, Instant> ends = new TreeMap<>();
 
   public PlannedAbsence(Snapshot snapshot) {
+    this.snapshot = snapshot;
     this.now = snapshot.node().now();
     this.members = new MemberFindings(snapshot, Stream.empty());
     ends.putAll(snapshot.plans().maintenance());
@@ -44,7 +47,7 @@ public final class PlannedAbsence {
     if (ends.isEmpty() || !EXPECTED.contains(finding.code())) {
       return finding;
     }
-    List<String> hosts = List.copyOf(members.withCause(finding).hosts());
+    List<String> hosts = causesOf(finding);
     if (hosts.isEmpty() || !ends.keySet().containsAll(hosts)) {
       return finding;
     }
@@ -66,5 +69,31 @@ public final class PlannedAbsence {
         .withSubject(finding.subject())
         .stoppingWorkIf(finding.stopsWork())
         .about(hosts);
+  }
+
+  /**
+   * A voter that hasn't answered since this node started is only known by its address. It counts as
+   * one of the hosts that are off for maintenance, unless more voters are silent than hosts are
+   * off.
+   */
+  private List<String> causesOf(Finding finding) {
+    if (finding.code() != ProblemCode.VOTER_MISSING || !finding.hosts().equals(Set.of(""))) {
+      return List.copyOf(members.withCause(finding).hosts());
+    }
+    List<String> off =
+        ends.keySet().stream()
+            .filter(
+                host ->
+                    snapshot.members().stream().noneMatch(it -> it.up() && it.name().equals(host)))
+            .toList();
+    long silent =
+        snapshot.rings().stream()
+            .flatMap(ring -> ring.voters().stream())
+            .filter(
+                it -> !it.problem().isEmpty() && (it.node().isEmpty() || off.contains(it.node())))
+            .map(VoterStatus::address)
+            .distinct()
+            .count();
+    return silent <= off.size() ? off : List.of();
   }
 }
