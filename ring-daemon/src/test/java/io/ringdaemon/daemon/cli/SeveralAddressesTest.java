@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ringdaemon.daemon.TwoAddresses;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SeveralAddressesTest {
   @Test
   void aCommandTriesAllAddressesOfItsUrl(@TempDir Path folder) throws Exception {
-    HttpServer second = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer second =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     second.createContext(
         "/",
         exchange -> {
