@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A name whose first address is 127.0.0.2, and a server at its second. */
 @Tag("slow")
 class HttpDialerTest {
-  private static final InetSocketAddress SECOND = new InetSocketAddress("127.0.0.1", 0);
+  private static final InetSocketAddress SECOND =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
   @TempDir Path folder;
 

@@ -16,6 +16,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -47,14 +48,15 @@ final class CallBalancer extends HandlerRegistry implements AutoCloseable {
     forWatches = channel(portForWatches);
     forTheRest = channel(portForTheRest);
     server =
-        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .fallbackHandlerRegistry(this)
             .build()
             .start();
   }
 
   private static ManagedChannel channel(int port) {
-    return NettyChannelBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
+    return NettyChannelBuilder.forAddress(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
         .usePlaintext()
         .build();
   }
