@@ -13,6 +13,8 @@ import java.util.Optional;
  * @param detail the reason in words; empty if there is none
  */
 public record Health(boolean healthy, Optional<Reason> reason, Instant since, String detail) {
+  static final String LEFT = " has left";
+
   /** Why an instance is unhealthy or suspected. */
   public enum Reason {
     /** Its heartbeat is older than the ring allows, or its node has not been met for so long. */
@@ -37,6 +39,11 @@ public record Health(boolean healthy, Optional<Reason> reason, Instant since, St
   /** Its node or its heartbeats have stopped. */
   public boolean down() {
     return reason.filter(why -> why == Reason.DEAD || why == Reason.HEARTBEAT).isPresent();
+  }
+
+  /** It is down because its node has left gossip in order. */
+  public boolean hasLeft() {
+    return down() && detail.endsWith(LEFT);
   }
 
   /** Its daemon restarts, and it keeps its keys meanwhile. */

@@ -310,7 +310,7 @@ final class HealthRule {
               : unhealthy(
                   reason,
                   node.since(),
-                  its + (node.state() == Liveness.State.DEAD ? " stopped answering" : " has left"));
+                  its + (node.state() == Liveness.State.DEAD ? " stopped answering" : Health.LEFT));
       case RESTARTING -> suspected(reason, now, "its daemon is restarting");
       case CHECK -> failing(entry, now);
       case HEARTBEAT ->

@@ -33,7 +33,7 @@ final class JobMove {
 
   private final RingMember member;
 
-  /** When the instances without the option were last in the ring, unless they were down then. */
+  /** When the instances without the option were last up, unless they have failed since. */
   private final Map<String, Long> lacking = BoundedMap.fifo(MAX_LACKING);
 
   private long nextCheck = Long.MIN_VALUE;
@@ -53,9 +53,10 @@ final class JobMove {
     nextCheck = now + REBOOT_TIME / 100;
     List<Instance> instances = member.storedRing().instances();
     for (Instance one : instances) {
-      if (hasOption(one) || one.health().down()) {
+      // Gossip may report that a host has left before the store has removed its instance.
+      if (hasOption(one) || (one.health().down() && !one.health().hasLeft())) {
         lacking.remove(one.id());
-      } else {
+      } else if (!one.health().down()) {
         lacking.put(one.id(), now);
       }
     }
