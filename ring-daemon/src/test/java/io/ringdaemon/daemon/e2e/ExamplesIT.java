@@ -238,7 +238,7 @@ class ExamplesIT {
     prints("status 200", status + "127.0.0.1:82/rings/ring -u office:sesame");
     prints("status 401", status + "127.0.0.1:82" + change);
     prints("status 404", status + "127.0.0.1:83" + change);
-    prints("must not pass it on", "curl -s 127.0.0.1:81" + change);
+    prints("Unknown token.", "curl -s 127.0.0.1:81" + change);
     prints(
         "host-2",
         "RING_DAEMON_PASSWORD=sesame ring-daemon members --url=127.0.0.1:82/rings --user=office");
