@@ -160,7 +160,7 @@ final class ReleasedDaemonTest {
     Map<String, String> help = new TreeMap<>();
     Pattern registered =
         Pattern.compile("\"(ring_daemon_\\w+)\"(?:,|\\)\\s*\\.help\\()\\s*\"([^\"]* [^\"]*)\"[,)]");
-    for (String module : List.of("core", "gossip", "web", "daemon")) {
+    for (String module : List.of("core", "work", "gossip", "web", "daemon")) {
       try (Stream<Path> files = Files.walk(Path.of("../ring-" + module, "src/main/java"))) {
         for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
           registered

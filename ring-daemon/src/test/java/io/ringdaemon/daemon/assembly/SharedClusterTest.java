@@ -315,7 +315,7 @@ final class SharedClusterTest {
     assertThat(notices("edited"))
         .singleElement()
         .asString()
-        .startsWith("The job edited was paused at 2")
+        .containsPattern("^The job edited was paused at .* UTC \\(.* ago\\) by ")
         .endsWith(admin + ".");
     assertThat(ask("mail", "GET /metrics"))
         .contains("ring_daemon_job_paused_timestamp_seconds{by=\"" + admin + "\",name=\"edited\"}");
