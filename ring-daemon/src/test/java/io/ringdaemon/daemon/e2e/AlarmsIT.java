@@ -98,8 +98,8 @@ class AlarmsIT {
           "the ring has dropped what it may, and the jobs are overdue",
           () ->
               node.json("/api/v1/rings/killed-ring").path("instances").size() == 1
-                  && node.page("/api/v1/health")
-                      .contains("overdue: killed-cron and killed-service"));
+                  && node.page("/api/v1/health").contains("overdue: killed-cron.")
+                  && node.page("/api/v1/health").contains("run nowhere: killed-service."));
 
       cluster.until(
           SOON, "the election is down", () -> node.page("/api/v1/health").contains("have crashed"));
