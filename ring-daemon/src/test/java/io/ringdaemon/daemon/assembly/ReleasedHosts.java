@@ -150,7 +150,7 @@ final class ReleasedHosts implements AutoCloseable {
 
   void start(String name) {
     Path config = folder.resolve(name).resolve(CONFIG);
-    daemons.add(Startup.start(ConfigSources.of(config).resolve(Map.of()), false));
+    daemons.add(Startup.start(ConfigSources.withFolderBeside(config).resolve(Map.of()), false));
   }
 
   JsonNode read(String name) throws IOException {

@@ -51,6 +51,11 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>Release 0.11.0 wrote {@code released/some-logs} like {@code released/logs}, but "two" ran
  * without {@code table_log}. It wrote {@code released/etcd-history} like {@code released/etcd},
  * with jobs as entries, while another host had the maintenance.
+ *
+ * <p>Release 0.12.0 wrote {@code released/patches} like {@code released/logs}. It also has a locked
+ * partition, open alarms, and the pool "feeds". That pool is above 1 KiB, so the log has patches of
+ * its bytes, and its items are on their way to another worker. The release wrote {@code
+ * released/etcd-defaults} like {@code released/etcd}, with what its {@code init} sets.
  */
 @Tag("slow")
 final class ReleasedTablesTest {
@@ -63,7 +68,7 @@ final class ReleasedTablesTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"logs", "some-logs"})
+  @ValueSource(strings = {"logs", "some-logs", "patches"})
   void changesInLogsAndALimitedAccountAreRestored(String saved) throws Exception {
     try (ReleasedHosts hosts = new ReleasedHosts(saved, folder)) {
       VOTERS.forEach(hosts::start);
@@ -90,7 +95,14 @@ final class ReleasedTablesTest {
 
   /** The daemon's copies of the tables could hide that it can't read those in the store. */
   @ParameterizedTest
-  @CsvSource({"etcd, true", "etcd, false", "etcd-history, true", "etcd-history, false"})
+  @CsvSource({
+    "etcd, true",
+    "etcd, false",
+    "etcd-history, true",
+    "etcd-history, false",
+    "etcd-defaults, true",
+    "etcd-defaults, false"
+  })
   void theKeysOfEtcdAreRead(String saved, boolean withCopies) throws Exception {
     assertKeysAreRead("etcd", saved, withCopies);
   }
@@ -111,7 +123,7 @@ final class ReleasedTablesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"../logs/", "../some-logs/"})
+  @ValueSource(strings = {"../logs/", "../some-logs/", "../patches/"})
   void aSnapshotIsInspectedAndRestoredIntoAnEmptyCluster(String saved) throws Exception {
     try (StoreProcess store = StoreProcess.start("etcd", folder);
         ReleasedHosts hosts = new ReleasedHosts("etcd", folder)) {

@@ -1,0 +1,2 @@
+locks:
+  enabled: true
