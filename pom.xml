@@ -70,7 +70,7 @@
     <it.excluded>release</it.excluded>
     <seeds>1</seeds> <!-- for each scenario -->
     <scenarios.step>40</scenarios.step> <!-- a sample has every 40th scenario -->
-    <sample>committed</sample> <!-- .ci/seed chooses a part of long lists of cases; empty: all (Sample.java) -->
+    <sample>true</sample> <!-- only a part of long lists of cases (Sample.java) -->
     <main.errorprone>-Xdiags:compact</main.errorprone> <!-- off: only the profile "full" runs ErrorProne, which doubles the time -->
     <test.errorprone>-Xdiags:compact</test.errorprone>
     <!-- What tests print is in target/surefire-reports. -->
@@ -542,7 +542,6 @@
             </environmentVariables>
             <!-- Each runs a cluster, and a third runs beside them in CI. More overload two cores. -->
             <forkCount>${it.forks}</forkCount>
-            <runOrder>reversealphabetical</runOrder> <!-- so that UpgradeIT, by far the longest, begins early -->
             <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx512m -XX:+UseSerialGC ${test.jit} -XX:ReservedCodeCacheSize=128m</argLine>
             <systemPropertyVariables>
               <sample>${sample}</sample>
@@ -703,7 +702,7 @@
         <it.groups/>
         <seeds>15</seeds>
         <scenarios.step>1</scenarios.step>
-        <sample/>
+        <sample>false</sample>
       </properties>
       <build>
         <plugins>

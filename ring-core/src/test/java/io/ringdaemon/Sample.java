@@ -1,58 +1,38 @@
 package io.ringdaemon;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * A part of a long list of cases. With {@code -Dsample=committed}, as in {@code mvn verify} and CI,
- * the number in .ci/seed chooses it. {@code -Dsample} can also be another number. If it is empty,
+ * A part of a long list of cases, as {@code mvn verify} and CI run it. With {@code -Dsample=false},
  * as in {@code scripts/test}, tests run all cases.
  */
 public final class Sample {
+  /**
+   * Chooses the part, and the first seed of each random test. It is always 0 in CI, so that a test
+   * fails only after a change. scripts/thorough draws others.
+   */
+  public static final long SEED = Long.getLong("seeds.first", 0);
+
   private static final int SEEDS_STEP = 4;
-  private static final String CHOICE = System.getProperty("sample", "");
 
   private Sample() {}
 
   /** Whether no case is left out. */
   public static boolean isWhole() {
-    return CHOICE.isEmpty();
-  }
-
-  /** The number in .ci/seed. */
-  public static long committedSeed() {
-    Path file = Path.of(System.getProperty("project.root", ".."), ".ci/seed");
-    try {
-      return Long.parseLong(Files.readString(file).strip());
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
+    return !Boolean.getBoolean("sample");
   }
 
   /** Every {@code step}th case, and at least one; {@code shift} chooses others in the same run. */
   public static <T> List<T> of(List<T> cases, int step, int shift) {
-    if (isWhole()) {
-      return cases;
-    }
-    long seed = CHOICE.equals("committed") ? committedSeed() : Long.parseLong(CHOICE);
-    return chosenBy(seed, cases, step, shift);
+    return isWhole() ? cases : chosenBy(SEED, cases, step, shift);
   }
 
-  /**
-   * The seed is hashed, because it also chooses the group of .ci/recipes. A test of one group meets
-   * only every fifth seed, and would never see four fifths of its cases.
-   */
   static <T> List<T> chosenBy(long seed, List<T> cases, int step, int shift) {
     int every = Math.min(step, cases.size());
-    int start = new SplittableRandom(seed).nextInt(Integer.MAX_VALUE / 2);
     return IntStream.range(0, cases.size())
-        .filter(i -> (start + shift + i) % every == 0)
+        .filter(i -> Math.floorMod(i + shift - seed, every) == 0)
         .mapToObj(cases::get)
         .toList();
   }

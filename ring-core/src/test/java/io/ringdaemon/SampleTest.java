@@ -2,29 +2,21 @@ package io.ringdaemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SampleTest {
-  private static final int GROUPS = 5;
-
-  /** A list can have any length and step, and its test can be in any group of .ci/recipes. */
   @Test
-  void everyCaseIsChosenBySomeSeedOfEveryGroup() {
+  void seedsThatFollowEachOtherChooseEachCaseOnce() {
     List<Integer> cases = IntStream.range(0, 100).boxed().toList();
-    for (int step = 1; step <= cases.size(); step++) {
-      for (int group = 0; group < GROUPS; group++) {
-        Set<Integer> unseen = new HashSet<>(cases);
-        for (long seed = GROUPS + (long) group;
-            seed < 10_000 && !unseen.isEmpty();
-            seed += GROUPS) {
-          Sample.chosenBy(seed, cases, step, 0).forEach(unseen::remove);
-        }
-        assertThat(unseen).as("every %dth case, in group %d", step, group).isEmpty();
-      }
+    for (int step : List.of(1, 4, 7, 100)) {
+      assertThat(
+              IntStream.range(9, 9 + step)
+                  .boxed()
+                  .flatMap(seed -> Sample.chosenBy(seed, cases, step, 0).stream()))
+          .as("every %dth case", step)
+          .containsExactlyInAnyOrderElementsOf(cases);
     }
   }
 

@@ -6,7 +6,7 @@ import java.util.stream.LongStream;
 
 /** The seeds from which a test makes damaged input, one for each input. */
 public final class FuzzSeeds {
-  /** Committed seeds that follow each other share no input. */
+  /** Values of {@link Sample#SEED} that follow each other share no input. */
   private static final long SPACING = 1_000_000;
 
   private FuzzSeeds() {}
@@ -18,7 +18,7 @@ public final class FuzzSeeds {
   public static Iterable<Long> of(int count) {
     Long seconds = Long.getLong("fuzz.seconds");
     if (seconds == null) {
-      long first = Long.getLong("fuzz.seed", Sample.committedSeed() * SPACING);
+      long first = Long.getLong("fuzz.seed", Sample.SEED * SPACING);
       return () -> LongStream.range(first, first + count).iterator();
     }
     long first = Long.getLong("fuzz.seed", System.nanoTime());

@@ -93,7 +93,7 @@ class ConfirmedChangesTest {
   @ParameterizedTest
   @MethodSource("cuts")
   void aChangeSurvivesAPowerCutRightAfterItsConfirmation(Layout layout, Change change) {
-    try (WholeCluster cluster = new WholeCluster(Sample.committedSeed(), layout).start()) {
+    try (WholeCluster cluster = new WholeCluster(Sample.SEED, layout).start()) {
       cluster.hosts.forEach(host -> host.slowDisk(Duration.ofMillis(200)));
       SimHost host = cluster.any(cluster.hosts);
       host.change("PUT", "/v1/kv/earlier", "");

@@ -17,10 +17,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SimRefereeTest {
-  /** {@code -Dseeds} says how many, and .ci/seed which. */
+  /** Five for each of {@code -Dseeds}. */
   static LongStream seeds() {
-    long first = Sample.committedSeed() * 10;
-    return LongStream.range(first, first + 5L * Long.getLong("seeds", 1));
+    return LongStream.range(Sample.SEED, Sample.SEED + 5L * Long.getLong("seeds", 1));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.sim;
 
+import io.ringdaemon.Sample;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,9 +20,6 @@ import java.util.stream.LongStream;
 public final class Seeds {
   /** For each scenario with up to {@link #SMALL} nodes. Larger clusters get fewer. */
   private static final long COUNT = Long.getLong("seeds", 200);
-
-  /** CI takes it from .ci/seed. */
-  private static final long FIRST = Long.getLong("seeds.first", 0);
 
   private static final int SMALL = 10;
 
@@ -72,14 +70,15 @@ public final class Seeds {
 
   /** For tests of which each runs one seed. */
   static LongStream few() {
-    return LongStream.range(FIRST, FIRST + Math.max(1, COUNT / 4));
+    return LongStream.range(Sample.SEED, Sample.SEED + Math.max(1, COUNT / 4));
   }
 
   /** Throws what failed first. */
   static void all(Scenario scenario, int nodes) throws Throwable {
     long size = Math.max(1, nodes / SMALL);
-    long last = FIRST + Math.max(1, COUNT / (size * size)) - 1; // time grows with the square
-    Optional<Throwable> failure = run(scenario, nodes, FIRST, last, Long.MAX_VALUE, seed -> {});
+    long last = Sample.SEED + Math.max(1, COUNT / (size * size)) - 1; // time grows with the square
+    Optional<Throwable> failure =
+        run(scenario, nodes, Sample.SEED, last, Long.MAX_VALUE, seed -> {});
     if (failure.isPresent()) {
       throw failure.get();
     }
