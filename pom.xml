@@ -4,7 +4,7 @@
 
   <groupId>io.ringdaemon</groupId>
   <artifactId>ring-daemon-parent</artifactId>
-  <version>0.12.0-SNAPSHOT</version>
+  <version>0.13.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>ring-daemon (all)</name>
   <description>Keeps a consistent hash ring by gossip and elects a leader</description>

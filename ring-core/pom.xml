@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.ringdaemon</groupId>
     <artifactId>ring-daemon-parent</artifactId>
-    <version>0.12.0-SNAPSHOT</version>
+    <version>0.13.0-SNAPSHOT</version>
   </parent>
   <artifactId>ring-core</artifactId>
   <description>The rules of ring-daemon (rings, merge, lifecycle, election), and the client library</description>

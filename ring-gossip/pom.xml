@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.ringdaemon</groupId>
     <artifactId>ring-daemon-parent</artifactId>
-    <version>0.12.0-SNAPSHOT</version>
+    <version>0.13.0-SNAPSHOT</version>
   </parent>
   <artifactId>ring-gossip</artifactId>
   <description>A key-value store by gossip</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.ringdaemon</groupId>
     <artifactId>ring-daemon-parent</artifactId>
-    <version>0.12.0-SNAPSHOT</version>
+    <version>0.13.0-SNAPSHOT</version>
   </parent>
   <artifactId>ring-work</artifactId>
   <description>The rules of the work that a ring's leader hands out: locks, jobs, pools, elections and Prometheus pairs</description>

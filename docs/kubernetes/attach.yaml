@@ -23,7 +23,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: ring-daemon
-          image: registry.example/ring-daemon:0.12.0
+          image: registry.example/ring-daemon:0.13.0
           # The gossip service of Mimir's chart. Loki: dns+loki-memberlist:7946, Tempo: dns+tempo-gossip-ring:7946
           # If the cluster has a memberlist.cluster_label, add it to args. Tempo's charts set one: --cluster-label=RELEASE.NAMESPACE
           args: [attach, --auto-forget=distributor, "dns+mimir-gossip-ring:7946"]

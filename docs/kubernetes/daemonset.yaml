@@ -85,7 +85,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: ring-daemon
-          image: registry.example/ring-daemon:0.12.0
+          image: registry.example/ring-daemon:0.13.0
           args:
             - run
             - --config.file=/etc/ring-daemon/ring-daemon.yaml

@@ -79,7 +79,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: app}
       initContainers:
         - name: ring-daemon
-          image: registry.example/ring-daemon:0.12.0
+          image: registry.example/ring-daemon:0.13.0
           restartPolicy: Always # a native sidecar: it starts before the application, and stops after it
           lifecycle: # preStop runs as soon as the pod begins to stop, and fails a check, so that the keys move
             preStop:

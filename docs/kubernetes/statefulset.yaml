@@ -89,7 +89,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: ring-daemon}
       containers:
         - name: ring-daemon
-          image: registry.example/ring-daemon:0.12.0
+          image: registry.example/ring-daemon:0.13.0
           env:
             - {name: RING_DAEMON_SIGTERM, value: restart} # the next pod keeps the keys
           ports:

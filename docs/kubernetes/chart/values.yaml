@@ -1,7 +1,7 @@
 # ../README.md says how to use this chart.
 # "helm upgrade --reuse-values" ignores this file, so the templates must also work without a value that a later release has added.
 
-# The image with its tag, such as registry.example/ring-daemon:0.12.0. Required.
+# The image with its tag, such as registry.example/ring-daemon:0.13.0. Required.
 image: ""
 imagePullSecrets: []
 

@@ -37,6 +37,7 @@ import tools.jackson.databind.JsonNode;
 class EveryReleaseIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String RING = "--set=rings.default.";
+  private static final String PARTITIONS = "/api/v1/partition-rings/parts";
   private static final List<String> HOSTS = List.of("one", "two", "three");
 
   @TempDir Path folder;
@@ -107,12 +108,15 @@ class EveryReleaseIT {
       options.add(RING + "leader_election.voters=" + addresses);
     }
     if (minor >= 3) {
-      options.addAll(List.of("--set=restart_grace=30s", RING + "key_hash=mixed"));
+      options.add(RING + "key_hash=mixed");
     }
-    if (minor >= 6 && !inEtcd) {
+    if (minor >= 3 && minor < 12) {
+      options.add("--set=restart_grace=30s");
+    }
+    if (minor >= 6 && minor < 12 && !inEtcd) {
       options.add("--set=locks.strong=true");
     }
-    if (minor >= 7) {
+    if (minor >= 7 && minor < 12) {
       options.add("--set=table_log=true");
     }
     if (minor >= 7 && inEtcd) {
@@ -135,7 +139,19 @@ class EveryReleaseIT {
     for (int key = 0; key < 50; key++) {
       keep("/api/v1/rings/default/owners?key=" + key + "-key", "id");
     }
-    keep("/api/v1/partition-rings/parts", "partition");
+    keep(PARTITIONS, "partition");
+    if (minor >= 12) { // earlier releases didn't save a partition's state and lock
+      cluster.until(
+          LIMIT,
+          "the partition is active",
+          () -> node.json(PARTITIONS).findValuesAsString("state").equals(List.of("active")));
+      change(node, "PUT", PARTITIONS + "/partitions/0", "{\"locked\": true}");
+      cluster.until(
+          LIMIT,
+          "the partition is locked",
+          () -> node.json(PARTITIONS).findValuesAsString("locked").equals(List.of("true")));
+      keep(PARTITIONS, "partition", "state", "locked");
+    }
     if (minor >= 2 || inEtcd) { // 0.1.0 had locks in gossip only in memory
       String session = "{\"TTL\": \"1h\", \"NodeChecks\": []}";
       String id = change(node, "PUT", "/v1/session/create", session).path("ID").asString();
