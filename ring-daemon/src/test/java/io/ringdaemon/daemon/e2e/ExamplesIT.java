@@ -38,6 +38,7 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
  * the first of three network namespaces with the manual's addresses. Only paths are replaced.
  */
 @Tag("slow")
+@Tag("alone")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ExamplesIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * ring-daemon/src/package-tests/test-init does the same with the package.
  */
 @Tag("slow")
+@Tag("alone")
 class InitIT {
 
   @TempDir Path folder;

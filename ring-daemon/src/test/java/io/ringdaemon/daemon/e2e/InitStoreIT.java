@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** From two empty directories to a cluster in an etcd that wants TLS and a client certificate. */
 @Tag("slow")
+@Tag("alone")
 class InitStoreIT {
   private static final String PROGRAM = Programs.ROOT.resolve("scripts/ring-daemon").toString();
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Announced restarts of real daemons. scripts/thorough does the same with systemd and packages. */
 @Tag("slow")
+@Tag("alone")
 class RestartIT {
   private static final Duration SOON = Duration.ofMinutes(3);
   private static final String KEYS =

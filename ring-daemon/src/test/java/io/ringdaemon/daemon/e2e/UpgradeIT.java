@@ -38,11 +38,18 @@ import tools.jackson.databind.JsonNode;
  */
 @Tag("slow")
 @Tag("release")
+@Tag("alone")
 class UpgradeIT {
   static final String SET_ASIDE = "glob:**.{unused,corrupt,damaged,replaced}";
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  /** After stalls of the machine, a daemon rightly warns of lost leads for five minutes. */
+  private static final Duration HEALTH_LIMIT = LIMIT.plusMinutes(5);
+
   private static final List<String> HOSTS = List.of("one", "two", "three");
+
+  private static final String PARTITIONS = "/api/v1/partition-rings/parts";
 
   /** Each line has an exit code and its command. */
   private static final String COMMANDS =
@@ -90,7 +97,7 @@ class UpgradeIT {
           stored one false \\[\\d.*]
           stored three false \\[\\d.*]
           stored two false \\[\\d.*]
-          parts 0 active
+          parts 0 active true
           lock "[-0-9a-f]+"\
           """);
 
@@ -102,8 +109,6 @@ class UpgradeIT {
   /** Where the cluster keeps its work. */
   enum Setup {
     VOTERS,
-    /** Without {@code table_log}, the release rewrites whole files. The present code ignores it. */
-    VOTERS_WITHOUT_LOGS,
     ETCD
   }
 
@@ -130,7 +135,7 @@ class UpgradeIT {
       }
       cluster.settled(cluster.nodes, LIMIT);
       DaemonProcess first = cluster.node("one");
-      change(first);
+      change(cluster, first);
       cluster.until(LIMIT, "all is stored", () -> STORED.matcher(state(first)).matches());
       String before = state(first);
       long epoch = first.epoch();
@@ -149,9 +154,7 @@ class UpgradeIT {
           jobs.replace(node.name, program);
           jobs.check(node, program);
           changes.step(node);
-          if (setup != Setup.ETCD && program.equals(PRESENT)) {
-            Path log = node.dataDir.resolve("default.jobs.log");
-            cluster.until(LIMIT, node.name + " appends to a log", () -> Files.exists(log));
+          if (setup == Setup.VOTERS && program.equals(PRESENT)) {
             changeVoters(cluster, "remove");
             changeVoters(cluster, "add");
           }
@@ -368,15 +371,14 @@ class UpgradeIT {
     if (setup == Setup.ETCD) {
       options.add("--set=rings.default." + inEtcd);
       options.add("--set=memberlist.join_through_store=true");
-      options.add("--set=rings.default.jobs_as_entries=true");
       options.add("--set=rings.default.health_from_mesh=true");
     } else {
       options.add("--set=rings.default.leader_election.voters=" + addresses());
+      options.add(Commands.PATIENT);
     }
-    options.add("--set=table_log=" + (setup != Setup.VOTERS_WITHOUT_LOGS));
     options.add("--set=restart_grace=10m");
     options.add("--set=rings.default.key_hash=mixed");
-    options.add("--set=locks={enabled: true, strong: true}");
+    options.add("--set=locks.enabled=true");
     options.add(
         "--set=pools.fallback_urls="
             + httpPorts.values().stream().map("\"http://127.0.0.1:%d\""::formatted).toList());
@@ -386,8 +388,10 @@ class UpgradeIT {
     return options;
   }
 
-  /** Sets a flag and takes a lock. */
-  private static void change(DaemonProcess node) throws Exception {
+  /** Sets a flag, locks a partition and takes a lock. */
+  private static void change(Cluster cluster, DaemonProcess node) throws Exception {
+    cluster.until(LIMIT, "the partition is active", () -> state(node).contains("parts 0 active"));
+    node.change("PUT", PARTITIONS + "/partitions/0", "{\"locked\": true}");
     node.readOnly("two", true);
     JsonNode session =
         node.change("PUT", "/v1/session/create", "{\"TTL\": \"1h\", \"NodeChecks\": []}");
@@ -409,9 +413,13 @@ class UpgradeIT {
                     instance.path("tokens")));
       }
     }
-    for (JsonNode partition : node.json("/api/v1/partition-rings/parts").path("partitions")) {
+    for (JsonNode partition : node.json(PARTITIONS).path("partitions")) {
       state.add(
-          "parts " + partition.path("partition") + " " + partition.path("state").asString(""));
+          "parts %s %s %s"
+              .formatted(
+                  partition.path("partition"),
+                  partition.path("state").asString(""),
+                  partition.path("locked")));
     }
     return state.add("lock " + node.json("/v1/kv/lead").path(0).path("Session")).toString();
   }
@@ -428,7 +436,7 @@ class UpgradeIT {
         Callable<String> result = () -> programs.run(cluster.node("one"), line);
         // These only read, and fail without a leader.
         if (command.matches("status|leader .*")) {
-          cluster.await(LIMIT, line, result, it -> it.startsWith(code));
+          cluster.await(HEALTH_LIMIT, line, result, it -> it.startsWith(code));
         } else {
           assertThat(Requests.run(cluster.node("one"), result)).as(line).startsWith(code);
         }
