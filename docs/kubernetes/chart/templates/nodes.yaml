@@ -33,9 +33,8 @@ metadata:
   {{- include "ring-daemon.metadata" . | nindent 2 }}
     {{- include "ring-daemon.nodeLabels" . | nindent 4 }}
   {{- include "ring-daemon.keepStore" (dict "chart" . "installed" (lookup "apps/v1" "DaemonSet" .Release.Namespace (include "ring-daemon.name" .))) }}
-  annotations:
-    ring-daemon/table-log: "true" # so that the chart of 0.11.0 sets table_log if you go back to it
   {{- with include "ring-daemon.etcdKey" . }}
+  annotations:
     ring-daemon/etcd-key: {{ quote . }} # an upgrade must keep it
   {{- end }}
 spec:

@@ -57,7 +57,7 @@ public record OlderDaemons(List<String> hosts, boolean upgraded) {
         && view.instance(entry.id()).filter(it -> it.health().down()).isEmpty();
   }
 
-  /** Such as "a release before 0.11.0 is running on host-1, host-2". */
+  /** Such as "a release before 0.12.0 is running on host-1, host-2". */
   public String describe() {
     int unnamed = hosts.size() - MAX_NAMED;
     return "a release before %s is running on %s%s"

@@ -94,12 +94,8 @@ final class Voter {
     return ranSinceGrant >= grant + IDLE_AFTER_GRANT && isFree(now);
   }
 
-  /**
-   * Returns whether the epoch is granted or renewed. Unless the candidate {@code cutsLeases}, it
-   * confirms whole leases for as long as the vote counts. 0.11.0 may do that just after it has
-   * become a candidate.
-   */
-  boolean ask(long epoch, NodeLife candidate, boolean cutsLeases, long now) {
+  /** Returns whether the epoch is granted or renewed. */
+  boolean ask(long epoch, NodeLife candidate, long now) {
     if (epoch > state.epoch() && isFree(now)) {
       previous = state.epoch();
       state = state.withVote(epoch, candidate);
@@ -110,7 +106,7 @@ final class Voter {
     }
     keptUntil = now + Math.max(grant, startWait(now));
     ranSinceGrant = 0;
-    leaseStart = Math.max(leaseStart, cutsLeases ? now + VoteTiming.VOTER_SLACK : keptUntil);
+    leaseStart = Math.max(leaseStart, now + VoteTiming.VOTER_SLACK);
     return true;
   }
 

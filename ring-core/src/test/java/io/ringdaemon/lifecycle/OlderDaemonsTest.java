@@ -73,7 +73,7 @@ class OlderDaemonsTest {
 
     assertThat(life.entry()).isEmpty();
     assertThat(life.lifecycler.pendingReason().orElseThrow().text())
-        .startsWith("a release before 0.11.0 is running on node-old. Stop the daemon there");
+        .startsWith("a release before 0.12.0 is running on node-old. Stop the daemon there");
 
     life.runFor(Duration.ofMinutes(1)); // without a heartbeat
     assertThat(life.state()).isEqualTo(ACTIVE);

@@ -30,7 +30,7 @@ class VoterTest {
   @Test
   void aShorterRenewalDoesNotEndAnEarlierGrant() {
     Voter voter = start(7, 8, 2);
-    assertThat(voter.ask(7, HOLDER, true, SECOND)).isTrue();
+    assertThat(voter.ask(7, HOLDER, SECOND)).isTrue();
     assertThat(voter.isFree(8 * SECOND - 1)).isFalse();
   }
 
@@ -43,23 +43,22 @@ class VoterTest {
     assertThat(voter.state().grant()).hasSeconds(2);
   }
 
-  @ParameterizedTest
-  @CsvSource({"true, 9200", "false, 8000"})
-  void theNextLeaderHearsHowOldLeasesAre(boolean cutsLeases, long millis) {
+  @Test
+  void theNextLeaderHearsHowOldLeasesAre() {
     Voter voter = start(7, 2, 2);
-    assertThat(voter.ask(7, HOLDER, cutsLeases, 20 * SECOND)).isTrue();
-    assertThat(voter.ask(8, new NodeLife("b", 1), true, 30 * SECOND)).isTrue();
-    assertThat(Duration.ofNanos(voter.earlierLeaseAge(30 * SECOND))).hasMillis(millis);
+    assertThat(voter.ask(7, HOLDER, 20 * SECOND)).isTrue();
+    assertThat(voter.ask(8, new NodeLife("b", 1), 30 * SECOND)).isTrue();
+    assertThat(Duration.ofNanos(voter.earlierLeaseAge(30 * SECOND))).hasMillis(9200);
   }
 
   @Test
   void leasesCountAsRenewedAfterAStartAndWithANewList() {
     Voter voter = start(7, 8, 2);
-    assertThat(voter.ask(8, HOLDER, true, 8 * SECOND)).isTrue();
+    assertThat(voter.ask(8, HOLDER, 8 * SECOND)).isTrue();
     assertThat(voter.earlierLeaseAge(8 * SECOND)).isZero();
 
     voter.use(new StampedList(new VoterList(List.of("a", "b")), new Stamp(8, 1)), 60 * SECOND);
-    assertThat(voter.ask(9, HOLDER, true, 61 * SECOND)).isTrue();
+    assertThat(voter.ask(9, HOLDER, 61 * SECOND)).isTrue();
     assertThat(voter.earlierLeaseAge(61 * SECOND)).isZero();
   }
 
@@ -72,7 +71,7 @@ class VoterTest {
     voter.onRan(1);
     assertThat(voter.isIdle(60 * SECOND)).isTrue();
 
-    assertThat(voter.ask(7, HOLDER, true, 60 * SECOND)).isTrue();
+    assertThat(voter.ask(7, HOLDER, 60 * SECOND)).isTrue();
     assertThat(voter.isIdle(120 * SECOND)).isFalse();
   }
 }

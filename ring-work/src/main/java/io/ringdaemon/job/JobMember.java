@@ -276,10 +276,7 @@ public final class JobMember {
    */
   public void submit(JobRequest asked, Duration wait, CompletableFuture<JobResult> answer) {
     JobRequest request =
-        asked.toBuilder()
-            .setRun(asked.getRun().toBuilder().setNode(self.name()))
-            .setTakesLeaseCut(true) // 0.11.0 reads it
-            .build();
+        asked.toBuilder().setRun(asked.getRun().toBuilder().setNode(self.name())).build();
     LocalRun run = request.getVerb() == Verb.END ? runs.remove(id(request)) : runs.get(id(request));
     if (request.getRun().getUnstarted()) {
       givenBack.put(id(request), request);

@@ -170,11 +170,10 @@ record KeySnapshots(LockContext context, LockKeeper keeper) implements SnapshotT
                 .filter(it -> it.content() instanceof LockedKey key && key.lockIndex() == 0)
                 .toList());
     boolean strong = keeper.mode() != StrongTable.Mode.ADVISORY;
-    Capacity capacity = keeper.capacity();
-    if (strong && !(capacity.fits(plain) && capacity.fitsWithReserve(after))) {
+    if (strong && !(Capacity.fits(plain) && Capacity.fitsWithReserve(after))) {
       throw new SnapshotRefusedException(
           "The snapshot's keys don't fit: with locks.strong, all sessions and keys may take %s here. Remove keys of this cluster, or use advisory locks."
-              .formatted(capacity.text()));
+              .formatted(Capacity.TEXT));
     }
     LockRules rules = new LockRules(context.maxMemory());
     if (!strong && (rules.isFull(plain, false) || rules.isFull(after, true))) {

@@ -7,7 +7,6 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
-import io.ringdaemon.lock.internal.Capacity;
 import io.ringdaemon.lock.internal.StrongTable;
 import io.ringdaemon.lock.internal.StrongTable.Mode;
 import io.ringdaemon.node.NodeLife;
@@ -341,13 +340,8 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     return strong.map(StrongTable::mode).orElse(Mode.ADVISORY);
   }
 
-  /** Of strong locks. */
-  Capacity capacity() {
-    return strong.map(StrongTable::capacity).orElse(Capacity.FULL);
-  }
-
   private LockRules rules() {
-    return mode() == Mode.STRONG ? LockRules.strong(capacity()) : rules;
+    return mode() == Mode.STRONG ? LockRules.STRONG : rules;
   }
 
   private CompletionStage<Result<LockResult>> apply(SharedTable.Rule<LockTable, LockResult> rule) {
@@ -426,7 +420,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
                 rules.applyInStore(state.table(), command, nextIndex(), now))
             : rules().apply(state.table(), command, nextIndex(), now);
     if (mode() == Mode.STRONG) {
-      outcome = StrongRules.limited(capacity(), state.table(), command, outcome, now);
+      outcome = StrongRules.limited(state.table(), command, outcome, now);
     }
     LockTable changes = outcome.result().entries();
     return new SharedTable.Outcome<>(

@@ -36,9 +36,8 @@ public final class LockRules {
   private static final int MAX_LOCK_VALUE = 4 << 10;
 
   /** For strong locks. {@link StrongRules} limits them, and a read may return all of them. */
-  static LockRules strong(Capacity capacity) {
-    return new LockRules(Long.MAX_VALUE, capacity.messageBytes() - (512 << 10));
-  }
+  static final LockRules STRONG =
+      new LockRules(Long.MAX_VALUE, Capacity.MESSAGE_BYTES - (512 << 10));
 
   private static final LockResult TOO_LARGE =
       refused(new Failure(0, true, "the results are too large"));

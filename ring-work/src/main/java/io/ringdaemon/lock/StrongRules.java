@@ -20,28 +20,22 @@ final class StrongRules {
   /** Refuses a change that needs more room than there is. */
   @SuppressWarnings("ReferenceEquality") // rules return the same table if nothing changed
   static LockRules.Outcome limited(
-      Capacity capacity,
-      LockTable before,
-      LockCommand command,
-      LockRules.Outcome outcome,
-      long now) {
+      LockTable before, LockCommand command, LockRules.Outcome outcome, long now) {
     if (outcome.table() == before) {
       return outcome;
     }
     LockTable after = trimmed(outcome.table(), now);
-    // If an older daemon comes to a table that is too large for it already, elections must go on.
-    Capacity forLocks = capacity.fitsWithReserve(before) ? capacity : Capacity.FULL;
     boolean fits =
-        LockRules.mayUseReserve(command) ? forLocks.fitsWithReserve(after) : capacity.fits(after);
+        LockRules.mayUseReserve(command) ? Capacity.fitsWithReserve(after) : Capacity.fits(after);
     return fits || after.totals().bytes() <= before.totals().bytes()
         ? new LockRules.Outcome(after, outcome.result())
-        : new LockRules.Outcome(before, full(capacity));
+        : new LockRules.Outcome(before, full());
   }
 
-  private static LockResult full(Capacity capacity) {
+  private static LockResult full() {
     String text =
         "no room for more locks: with locks.strong, all sessions and keys may take %s. Remove those that nobody needs"
-            .formatted(capacity.text());
+            .formatted(Capacity.TEXT);
     return new LockResult(
         List.of(new LockResult.Failure(0, true, text)), List.of(), LockTable.EMPTY);
   }

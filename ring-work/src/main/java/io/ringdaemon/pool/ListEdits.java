@@ -49,12 +49,4 @@ final class ListEdits {
     return Lists.refusalOfRestart(list.asMap(), restart.getItemsList())
         .map(why -> Decisions.of(Decision.REFUSED, why));
   }
-
-  /** 0.11.0 wraps some requests. */
-  static PoolRequest unwrapped(PoolRequest received) {
-    if (received.hasWrappedWithSettings()) {
-      return received.getWrappedWithSettings();
-    }
-    return received.hasWrapped() ? received.getWrapped() : received;
-  }
 }

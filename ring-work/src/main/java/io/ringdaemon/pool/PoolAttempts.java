@@ -96,8 +96,7 @@ final class PoolAttempts extends Attempts<PoolResult> {
   /** A single attempt, which never fails. {@code id} is empty for a new one. */
   static CompletionStage<PoolResult> once(
       LeaderCommands<LeaderRequest, PoolResult> commands, PoolRequest request, String id) {
-    // 0.11.0 reads the flag.
-    LeaderRequest command = new LeaderRequest(request.toBuilder().setTakesOutline(true).build());
+    LeaderRequest command = new LeaderRequest(request);
     return commands
         .submit(command, id, List.of(), "")
         .handle(

@@ -218,7 +218,7 @@ public final class PoolCodec implements Codec<PoolTable> {
 
     @Override
     protected LeaderRequest command(ChangeRequest from) {
-      PoolRequest request = ListEdits.unwrapped(from.getPool());
+      PoolRequest request = from.getPool();
       check(isValid(request));
       return new LeaderRequest(request);
     }

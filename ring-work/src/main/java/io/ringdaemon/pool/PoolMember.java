@@ -8,7 +8,6 @@ import io.ringdaemon.member.RingMember;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.pool.PoolCodec.LeaderRequest;
 import io.ringdaemon.proto.PoolEpochs;
-import io.ringdaemon.proto.PoolRenewal;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
@@ -117,10 +116,12 @@ public final class PoolMember {
 
     private PoolRequest request() {
       PoolRequest.Builder request = asked.toBuilder();
-      // 0.11.0 reads the flag.
-      PoolRenewal.Builder renewal = request.getRenewalBuilder().setReadsPieces(true);
       if (!asked.getStandIn()) {
-        renewal.getWorkerBuilder().setNode(self.name()).setDrained(member.drained());
+        request
+            .getRenewalBuilder()
+            .getWorkerBuilder()
+            .setNode(self.name())
+            .setDrained(member.drained());
       }
       return PoolKeeper.withStoredDrain(request.build(), table.pool(asked.getPool()));
     }

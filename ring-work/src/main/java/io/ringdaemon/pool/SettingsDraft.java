@@ -62,7 +62,6 @@ final class SettingsDraft {
   }
 
   void addTo(PoolRecord.Builder head) {
-    head.setSettingsKeptSince(1); // 0.11.0 reads it
     if (settings.getVersion() > 0) {
       head.setSettings(settings);
     }

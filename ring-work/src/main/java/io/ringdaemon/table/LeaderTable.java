@@ -456,7 +456,6 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
 
   private void send(NodeLife to, TableMessage.Builder message) {
     message.setFounded(disk.founded());
-    message.setTakesDeltas(true).setHasLog(true); // 0.11.0 reads these two
     courier.send(to, topic, message.build().toByteArray());
   }
 

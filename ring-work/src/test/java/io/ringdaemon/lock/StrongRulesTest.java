@@ -17,8 +17,6 @@ class StrongRulesTest {
   private LockTable table = LockTable.EMPTY;
   private long index = NOW * 1_000;
 
-  private Capacity capacity = Capacity.FULL;
-
   private LockResult apply(Verb verb, String key, int bytes) {
     var operation = new Operation(verb, key, ByteString.copyFrom(new byte[bytes]), 0, 0, "s");
     return apply(new LockCommand.Transaction(List.of(operation)));
@@ -42,11 +40,7 @@ class StrongRulesTest {
   private LockResult apply(LockCommand command) {
     var outcome =
         StrongRules.limited(
-            capacity,
-            table,
-            command,
-            LockRules.strong(capacity).apply(table, command, ++index, NOW),
-            NOW);
+            table, command, LockRules.STRONG.apply(table, command, ++index, NOW), NOW);
     table = outcome.table();
     return outcome.result();
   }
@@ -73,7 +67,7 @@ class StrongRulesTest {
   @Test
   void plainWritesLeaveAQuarterForSessionsAndAcquisitions() {
     fill();
-    assertThat(table.totals().bytes()).isBetween(capacity.bytes() - 200, capacity.bytes());
+    assertThat(table.totals().bytes()).isBetween(Capacity.BYTES - 200L, (long) Capacity.BYTES);
 
     assertThat(createSession("s").done()).isTrue();
     assertThat(apply(Verb.LOCK, "data", 5 << 10).done()).as("no way around the limit").isFalse();
@@ -81,23 +75,14 @@ class StrongRulesTest {
     while (apply(Verb.LOCK, "leader/" + count, 4 << 10).done()) {
       count++;
     }
-    assertThat(table.totals().bytes()).isCloseTo(capacity.bytes() * 5 / 4, within(5L << 10));
+    assertThat(table.totals().bytes()).isCloseTo(Capacity.BYTES * 5L / 4, within(5L << 10));
     assertThat(apply(Verb.UNLOCK, "leader/0", 0).done()).isTrue();
     assertThat(apply(Verb.GET_TREE, "", 0).results()).hasSameSizeAs(table.keys(""));
   }
 
   @Test
-  void besideAnOlderDaemonHalfFitsButElectionsGoOnInALargerTable() {
-    capacity = Capacity.HALF;
-    fill();
-    assertThat(apply(Verb.SET, "more", 1_000).failures().get(0).text()).contains("4 MiB");
-
-    capacity = Capacity.FULL;
-    fill();
-    capacity = Capacity.HALF;
-    assertThat(createSession("s").done()).isTrue();
-    assertThat(apply(Verb.LOCK, "leader", 10).done()).isTrue();
-    assertThat(Capacity.FULL.messageBytes()).isEqualTo(ChunkingCourier.MAX_MESSAGE);
+  void aMessageHasRoomForTheWholeTable() {
+    assertThat(Capacity.MESSAGE_BYTES).isEqualTo(ChunkingCourier.MAX_MESSAGE);
   }
 
   @Test
@@ -110,7 +95,7 @@ class StrongRulesTest {
       apply(Verb.DELETE, name, 0);
       assertThat(table.index()).isEqualTo(index);
     }
-    assertThat(capacity.fits(table)).isTrue();
+    assertThat(Capacity.fits(table)).isTrue();
     assertThat(table.entries()).contains(delayed);
   }
 

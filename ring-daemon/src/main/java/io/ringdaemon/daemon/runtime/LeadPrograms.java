@@ -2,7 +2,6 @@ package io.ringdaemon.daemon.runtime;
 
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.WorkLease;
-import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.ring.Instance;
@@ -87,7 +86,7 @@ final class LeadPrograms {
             .leadership()
             .flatMap(it -> it.leaderAt(now))
             .flatMap(it -> ring.instance(it.instanceId()))
-            .filter(leader -> !waiting.isEmpty() && lacksProgram(leader))
+            .filter(leader -> !waiting.isEmpty() && !hasProgram(leader))
             .map(
                 leader ->
                     gap.filter(it -> it.leader.id().equals(leader.id()))
@@ -102,11 +101,6 @@ final class LeadPrograms {
 
   private static boolean hasProgram(Instance instance) {
     return instance.desc().versions().containsKey(InstanceDesc.LEAD_PROGRAM);
-  }
-
-  /** A daemon of 0.11.0 doesn't tell. */
-  private static boolean lacksProgram(Instance leader) {
-    return !hasProgram(leader) && leader.desc().protocol() >= ProtocolLevel.RELEASE_0_12.number();
   }
 
   private static Finding finding(String leader, List<String> waiting) {

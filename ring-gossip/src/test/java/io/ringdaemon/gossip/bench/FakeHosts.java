@@ -148,8 +148,7 @@ public final class FakeHosts {
   }
 
   private FakeHost listen(long life) {
-    Hello.Builder common =
-        Wire.hello().setClusterLabel(label).setLife(life).setRelease("fake").setLargeClusters(true);
+    Hello.Builder common = Wire.hello().setClusterLabel(label).setLife(life).setRelease("fake");
     FakeHost host = new FakeHost(this, world, wire, hosts.size(), common, port);
     host.bind(wire, port).toCompletableFuture().join();
     return host;
@@ -218,7 +217,7 @@ public final class FakeHosts {
 
   /** Whether the hosts follow the rules of large clusters. */
   private boolean fewCalls() {
-    return daemon.getLargeClusters() && hosts.size() > Mesh.MAX_SMALL_CLUSTER;
+    return hosts.size() > Mesh.MAX_SMALL_CLUSTER;
   }
 
   /**
@@ -355,7 +354,7 @@ public final class FakeHosts {
 
   SwimSync table() {
     SwimSync.Builder table = SwimSync.newBuilder();
-    hosts.forEach(host -> table.addRecords(host.record(daemon.getLargeClusters())));
+    hosts.forEach(host -> table.addRecords(host.record(true)));
     liveDaemons().forEach(table::addRecords);
     return table.build();
   }

@@ -2,10 +2,8 @@ package io.ringdaemon.gossip.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
-import io.ringdaemon.proto.VoteMessage;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.time.World;
@@ -134,7 +132,6 @@ final class VotesAlone {
   private final class Node implements Courier {
     private final VirtualTime.Node loop = sim.time().node();
     private final Loop drifting = new DriftingLoop(loop, chance.nextDouble(0.995, 1.005));
-    private final boolean confirmsWholeLeases = chance.nextInt(4) == 0;
     private final NodeLife id;
     private final Vote vote;
     private final Map<String, Receiver> receivers = new HashMap<>(); // by topic
@@ -170,26 +167,15 @@ final class VotesAlone {
 
     private void checkLeases() {
       if (holdsVotes()) {
-        leaseStarts.onLeading(
-            vote, confirmsWholeLeases ? Duration.ZERO : vote.leaseCut(), loop.nanoTime());
+        leaseStarts.onLeading(vote, vote.leaseCut(), loop.nanoTime());
       }
-    }
-
-    /** As 0.11.0 asks just after it has become a candidate. */
-    private static byte[] withoutCuts(byte[] bytes) {
-      var message = ProtobufLimit.parse(bytes, VoteMessage.getDefaultInstance()).toBuilder();
-      if (message.hasRequest()) {
-        message.getRequestBuilder().clearCutsLeases();
-      }
-      return message.build().toByteArray();
     }
 
     @Override
-    public void send(NodeLife to, String topic, byte[] sent) {
+    public void send(NodeLife to, String topic, byte[] message) {
       if (unreachable.contains(to)) {
         return;
       }
-      byte[] message = confirmsWholeLeases ? withoutCuts(sent) : sent;
       int fate = to.equals(id) ? 19 : chance.nextInt(20);
       if (fate >= 4) {
         deliver(to, topic, message, 300);

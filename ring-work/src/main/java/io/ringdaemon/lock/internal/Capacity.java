@@ -4,42 +4,28 @@ import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Totals;
 
 /**
- * How much strong locks may take. Plain writes are refused beyond {@link #bytes}. Sessions and
+ * How much strong locks may take. Plain writes are refused beyond {@link #BYTES}. Sessions and
  * acquisitions may use a quarter more, so that no client's keys keep others from electing a leader.
  */
-public enum Capacity {
-  /** Beside a daemon of 0.11.0, which accepts no larger revision than these limits allow. */
-  HALF(4),
-  FULL(8);
-
-  private final int mebibytes;
-
-  Capacity(int mebibytes) {
-    this.mebibytes = mebibytes;
-  }
-
+public final class Capacity {
   /** Of all sessions and keys, without tombstones. */
-  public long bytes() {
-    return (long) mebibytes << 20;
-  }
+  public static final int BYTES = 8 << 20;
 
-  /** The largest message that all daemons accept. */
-  public int messageBytes() {
-    return (2 * mebibytes) << 20;
-  }
+  public static final String TEXT = (BYTES >> 20) + " MiB";
 
-  public String text() {
-    return mebibytes + " MiB";
-  }
+  /** The largest message that daemons accept. */
+  public static final int MESSAGE_BYTES = 2 * BYTES;
+
+  private Capacity() {}
 
   /** Whether a plain write may lead to this table. */
-  public boolean fits(EntryMap<?, ?> table) {
-    return isWithin(table, bytes());
+  public static boolean fits(EntryMap<?, ?> table) {
+    return isWithin(table, BYTES);
   }
 
   /** Whether a session or an acquisition may lead to this table. */
-  public boolean fitsWithReserve(EntryMap<?, ?> table) {
-    return isWithin(table, bytes() * 5 / 4);
+  public static boolean fitsWithReserve(EntryMap<?, ?> table) {
+    return isWithin(table, BYTES * 5L / 4);
   }
 
   /** Tombstones may add a quarter. */

@@ -69,7 +69,6 @@ public record RevisionCodec<V extends EntryMap<?, V>>(Codec<V> tables)
         .setEpoch(revision.epoch())
         .setNumber(revision.number())
         .setStrong(revision.strong())
-        .setLarge(true) // 0.11.0 reads it
         .setTable(table)
         .addAllExecuted(ids);
   }

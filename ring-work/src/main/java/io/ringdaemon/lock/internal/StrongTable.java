@@ -3,7 +3,6 @@ package io.ringdaemon.lock.internal;
 import io.ringdaemon.command.CommandProtocol;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Leadership;
-import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.Key;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,8 +57,6 @@ public final class StrongTable<V extends EntryMap<?, V>> {
 
   private static final long HAS_OPTION = 1;
   private static final long IS_STRONG = 2;
-  private static final long HAS_LOG = 4;
-  private static final long IS_LARGE = 8;
   private static final long TAKES_COMMITS = 16;
 
   /** The followers among five voters. In a larger cluster, gossip spares the leader. */
@@ -94,15 +90,6 @@ public final class StrongTable<V extends EntryMap<?, V>> {
   private @Nullable Keeper<V> keeper;
   private volatile LockMode mode;
   private List<NodeLife> commitReceivers = List.of();
-
-  /**
-   * While advisory locks have a running daemon of 0.11.0 without the option. There it is off by
-   * default, and that daemon would report any peer that announces it as a problem.
-   */
-  private volatile boolean awaitsUpgrade;
-
-  private BooleanSupplier hasOlderPeer = () -> false;
-  private volatile Capacity capacity = Capacity.HALF; // as of the last survey
   private long lastNumber; // never used twice, even if a term is resumed with the same epoch
 
   /**
@@ -182,16 +169,6 @@ public final class StrongTable<V extends EntryMap<?, V>> {
     mode = mode.onNewTerm();
   }
 
-  /** {@code exist}: whether any peer runs the last release. The ring doesn't show all voters. */
-  public void setOlderPeers(BooleanSupplier exist) {
-    hasOlderPeer = exist;
-  }
-
-  /** Any thread. */
-  public Capacity capacity() {
-    return capacity;
-  }
-
   /** The nodes to which a leader sends committed changes at once. */
   public List<NodeLife> commitReceivers() {
     return commitReceivers;
@@ -220,7 +197,7 @@ public final class StrongTable<V extends EntryMap<?, V>> {
    */
   public List<String> missing() {
     Survey known = mode.survey();
-    return known.anyOption() && !awaitsUpgrade ? known.missing() : List.of();
+    return known.anyOption() ? known.missing() : List.of();
   }
 
   /** Why this node leads but can't change strong locks; empty if it can. Any thread. */
@@ -325,7 +302,7 @@ public final class StrongTable<V extends EntryMap<?, V>> {
   /** The advisory locks, if they are about to become strong, and fit. */
   private Optional<V> firstStrongLocks() {
     return keeper != null && mode.survey().mayBegin() && stored() != Stored.STRONG
-        ? keeper.advisoryLocks().filter(capacity()::fits)
+        ? keeper.advisoryLocks().filter(Capacity::fits)
         : Optional.empty();
   }
 
@@ -348,22 +325,12 @@ public final class StrongTable<V extends EntryMap<?, V>> {
 
   private void survey() {
     boolean option = mode.option();
-    capacity = hasOlderPeer.getAsBoolean() ? Capacity.HALF : Capacity.FULL;
     List<InstanceDesc> others =
         ring.ring().instances().stream()
             .map(Instance::desc)
             .filter(it -> it.versions().containsKey(InstanceDesc.LEADER_POLICY))
             .filter(it -> !it.origin().node().name().equals(self.name()))
             .toList();
-    awaitsUpgrade =
-        !mode.knownStrong()
-            && others.stream()
-                .filter(
-                    it ->
-                        !says(it, HAS_OPTION)
-                            && !ProtocolLevel.latest().isSupportedBy(it.protocol()))
-                .flatMap(it -> ring.ring().instance(it.id()).stream())
-                .anyMatch(it -> !it.health().down());
     commitReceivers =
         ring.ring().instances().stream()
             .filter(it -> says(it.desc(), TAKES_COMMITS) && !it.host().equals(self.name()))
@@ -410,10 +377,8 @@ public final class StrongTable<V extends EntryMap<?, V>> {
 
   private void announce() {
     long bits =
-        (mode.option() && !awaitsUpgrade ? HAS_OPTION : 0)
+        (mode.option() ? HAS_OPTION : 0)
             | (mode.knownStrong() ? IS_STRONG : 0)
-            | HAS_LOG
-            | IS_LARGE // 0.11.0 reads these two
             | (keeper != null && mode.knownStrong() ? TAKES_COMMITS : 0);
     ring.lifecycler().ifPresent(it -> it.publish(COMPONENT, bits));
   }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The handshake refuses daemons from before the last release, and the mesh watches them. */
 class OlderPeersTest {
-  private static final String TOO_OLD = "0.10.0-SNAPSHOT+level.16";
+  private static final String TOO_OLD = "0.11.0-SNAPSHOT+level.17";
 
   private final VirtualCluster cluster = new VirtualCluster(1);
 
@@ -53,11 +53,11 @@ class OlderPeersTest {
     Node node = start("n1", "");
     Node old = start("n2", TOO_OLD, address("n1"));
     assertThat(node.mesh.olderDaemons()).containsExactly("n2");
-    assertThat(old.mesh.problems()).anyMatch(it -> it.contains("works only with 0.11.0 and later"));
+    assertThat(old.mesh.problems()).anyMatch(it -> it.contains("works only with 0.12.0 and later"));
     assertThat(old.mesh.refusal()).isPresent();
 
     cluster.crash("n2");
-    start("n2", "0.11.0-SNAPSHOT+level.17", address("n1"));
+    start("n2", "0.12.0-SNAPSHOT+level.18", address("n1"));
     assertThat(node.mesh.olderDaemons()).isEmpty();
     assertThat(node.in(PeerState.ALIVE)).containsExactly("n2");
   }
