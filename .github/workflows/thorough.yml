@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, jdks, stalls, upgrades, seeds, whole, nodes, mesh, networks, size, daemons, referee, weights, two, five, locks, etcd, consul, etcd-tls, etcd-one, pairs, votes, paths, jobs, spring, node, targets, routing, fuzz, interop, clients, packages, java, reboots, chart]
+        part: [tests, jdks, stalls, upgrades, samples, seeds, whole, stories, days, nodes, mesh, networks, size, daemons, referee, weights, two, five, locks, etcd, consul, etcd-tls, etcd-one, pairs, votes, paths, jobs, spring, node, targets, routing, fuzz, interop, clients, packages, java, reboots, chart]
         include:
           - {part: java, packages: systemd}
           - {part: jobs, packages: cron}
