@@ -62,24 +62,24 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
-    <!-- "mvn verify" runs the rules, a sample of the simulated scenarios, and the end-to-end test tagged "smoke".
-         The profile "full" also runs tests tagged "slow" (real sockets, clocks and processes, large clusters), "mutations"
+    <!-- "mvn verify" runs the quick tests of the rules, and the end-to-end test tagged "smoke".
+         The profile "full" also runs tests tagged "slow" (whole daemons, many seeds, real clocks and processes), "mutations"
          (bugs planted in the code, which the simulation must find) and "fuzz" (damaged input). -->
     <excludedGroups>slow,mutations,fuzz</excludedGroups>
     <it.groups>smoke</it.groups>
     <it.excluded>release</it.excluded>
     <seeds>1</seeds> <!-- for each scenario -->
-    <scenarios.step>40</scenarios.step> <!-- a sample has every 40th scenario -->
     <sample>true</sample> <!-- only a part of long lists of cases (Sample.java) -->
     <main.errorprone>-Xdiags:compact</main.errorprone> <!-- off: only the profile "full" runs ErrorProne, which doubles the time -->
     <test.errorprone>-Xdiags:compact</test.errorprone>
     <!-- What tests print is in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.forks>2</test.forks>
+    <paired.forks>1</paired.forks> <!-- of ring-work and of ring-web, whose tests run at the same time -->
     <it.forks>2</it.forks>
-    <daemon.forks>3</daemon.forks> <!-- the tests of ring-daemon wait for a third of their time -->
     <test.heap>768m</test.heap>
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit> <!-- short runs end sooner without the second compiler -->
+    <!-- Short runs end sooner without the second compiler, and without verifying the classes that they load. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jit>
     <simulation.jit>${test.jit}</simulation.jit>
     <!-- The daemons of tests have short lives, in which compiling would take 40 % of the time. The tests of packages keep the launcher's compilers. -->
     <daemon.jit>${test.jit} -XX:CompileThresholdScaling=5</daemon.jit>
@@ -515,7 +515,6 @@
             <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx${test.heap} -XX:+UseSerialGC ${test.jit}</argLine>
             <systemPropertyVariables>
               <seeds>${seeds}</seeds>
-              <scenarios.step>${scenarios.step}</scenarios.step>
               <sample>${sample}</sample>
               <excluded.tags>${excludedGroups}</excluded.tags>
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
@@ -698,10 +697,9 @@
         <test.errorprone>-Xplugin:ErrorProne -Xep:NullAway:OFF</test.errorprone>
         <simulation.jit>-XX:TieredStopAtLevel=4</simulation.jit>
         <daemon.archive>yes</daemon.archive>
-        <daemon.forks>${test.forks}</daemon.forks>
         <it.groups/>
         <seeds>15</seeds>
-        <scenarios.step>1</scenarios.step>
+        <paired.forks>${test.forks}</paired.forks>
         <sample>false</sample>
       </properties>
       <build>

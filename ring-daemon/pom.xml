@@ -177,7 +177,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>${daemon.forks}</forkCount>
           <properties>
             <!-- Only for classes with @Execution(CONCURRENT), whose tests wait for the leases of a real store. -->
             <configurationParameters>

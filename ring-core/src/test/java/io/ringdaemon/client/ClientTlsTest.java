@@ -34,12 +34,14 @@ import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A daemon on loopback that serves only TLS, with a certificate that it has signed itself. */
 @Timeout(120)
+@Tag("slow")
 class ClientTlsTest {
   private static final String PASSWORD = "changeit";
 

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -375,6 +376,7 @@ class RegistrationHttpTest {
   }
 
   @Test
+  @Tag("slow")
   void leavingReportsADaemonThatCanNotBeTold() throws Exception {
     Registration me = active();
     onChange = Call::hangUp;

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -92,6 +93,7 @@ class RollingDeployTest {
 
   @ParameterizedTest
   @CsvSource({"kill, 2, 2, 2", "kill, 6, 3, 2", "leave, 6, 3, 2", "leave, 3, 3, 1"})
+  @Tag("slow")
   void noKeyIsLostAndEachEndsUpAtItsHolders(String stop, int processes, int hosts, int replicas)
       throws Exception {
     try (FakeRing ring = new FakeRing("cache", replicas, Spread.HOSTS)) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -511,6 +512,7 @@ class CommandProtocolTest {
 
   @ParameterizedTest
   @MethodSource("messages")
+  @Tag("slow")
   void messagesSurviveTheRoundTripAndMutatedOnesAreRefusedOrDecoded(
       CommandMessage<Change, Effect> message) {
     byte[] bytes = ChangeCodec.INSTANCE.encode(message);

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,6 +50,7 @@ class LeaderRecordTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void mergingKeepsTheLawsAndTheEncodingKeepsAll(long seed) {
     SplittableRandom chance = new SplittableRandom(seed);
     LeaderRecord one = random(chance);

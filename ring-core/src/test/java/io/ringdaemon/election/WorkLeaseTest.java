@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -196,6 +197,7 @@ class WorkLeaseTest {
    */
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void workNeverOverlaps(long seed) {
     new Story(seed).tell();
   }

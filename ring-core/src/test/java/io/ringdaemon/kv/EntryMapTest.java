@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -128,6 +129,7 @@ class EntryMapTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void mapsOfEntriesWithTwoRegistersKeepTheLaws(long seed) {
     SplittableRandom chance = new SplittableRandom(seed);
     MergeLaws.check(random(chance), random(chance), random(chance));

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares with bytes written by dskit's encoder. */
@@ -110,6 +111,7 @@ class RingCodecTest {
   }
 
   @Test
+  @Tag("slow")
   void noBytesDoMoreThanAMalformedValue() {
     SplittableRandom chance = new SplittableRandom(1);
     byte[] good = RingCodec.INSTANCE.encode(RingDesc.of(List.of(ONE)));

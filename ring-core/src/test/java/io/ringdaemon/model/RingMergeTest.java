@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -67,6 +68,7 @@ class RingMergeTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void itIsSoAmongDatesThatAreTooLateToo(long seed) {
     SplittableRandom chance = new SplittableRandom(seed);
     Instant now = Instant.ofEpochSecond(1).minus(PeerClocks.FAR); // later than 1 is too late
@@ -75,6 +77,7 @@ class RingMergeTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void everyRingSurvivesItsEncoding(long seed) {
     RingDesc ring = random(new SplittableRandom(seed));
     RingDesc back = RingCodec.INSTANCE.decode(RingCodec.INSTANCE.encode(ring));

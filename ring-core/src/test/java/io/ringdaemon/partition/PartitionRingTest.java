@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -144,6 +145,7 @@ class PartitionRingTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void mergingKeepsTheLaws(long seed) {
     SplittableRandom chance = new SplittableRandom(seed);
     MergeLaws.check(random(chance), random(chance), random(chance));

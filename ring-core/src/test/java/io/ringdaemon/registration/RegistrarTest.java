@@ -165,6 +165,7 @@ final class RegistrarTest {
   }
 
   @Test
+  @Tag("slow")
   void ringsWithoutAProcessKeepNoNameOutAndTheOldestGiveWay() {
     for (int number = 0; number < 250; number++) {
       put(request("r" + number, "w", "a", InstanceState.ACTIVE, 1, Spread.HOSTS));
@@ -416,6 +417,7 @@ final class RegistrarTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void departedIdsNeverMakeADeployFail(boolean killed) {
     int pods = 10;
     restartWithRoomFor(pods + 1);

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * each answer the model computes the result from the whole history, by the rules in
  * docs/dev/reference/rings.md, "Quorum calls".
  */
+@Tag("slow")
 class ReplicationModelTest {
   private static final Duration TICK = Duration.ofMillis(10);
 

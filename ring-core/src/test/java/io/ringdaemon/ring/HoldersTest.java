@@ -13,9 +13,11 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Holders, counts of owners and ranges, compared with one whole turn around a TreeMap. */
+@Tag("slow")
 class HoldersTest {
   private static boolean active(Instance one) {
     return one.health().healthy() && one.state() == InstanceState.ACTIVE;

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -131,6 +132,7 @@ class LearnedTimeoutTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 15, 60, 120, 300})
+  @Tag("slow")
   void aRunningInstanceIsNeverDownWhateverItsPeriod(int seconds) {
     start(Duration.ofSeconds(seconds));
     time.runFor(Duration.ofHours(3));

@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The fast lookups against the slow and plainly right one, on rings of every kind. */
+@Tag("slow")
 class LookupModelTest {
   private static final int RINGS_A_SEED = 100;
   private static final int KEYS_A_RING = 20;

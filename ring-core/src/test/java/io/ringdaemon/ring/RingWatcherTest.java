@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,6 +38,7 @@ class RingWatcherTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void aViewAfterManyChangesIsTheOneMadeAtOnce(long seed) {
     SplittableRandom chance = new SplittableRandom(seed);
     VirtualTime time = new VirtualTime(seed);

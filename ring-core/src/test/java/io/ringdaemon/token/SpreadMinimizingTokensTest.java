@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,6 +80,7 @@ class SpreadMinimizingTokensTest {
   }
 
   @Test
+  @Tag("slow")
   void aThousandInstancesDifferByLessThanAFifthOfAPercent() {
     long[] pairs = new long[1000 * 512];
     Set<Long> unique = new HashSet<>();

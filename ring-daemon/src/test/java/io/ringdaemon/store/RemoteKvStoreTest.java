@@ -682,6 +682,7 @@ class RemoteKvStoreTest extends RemoteStoreContract {
 
   @ParameterizedTest
   @CsvSource({"50, 1", "300, 1", "50, 1000"})
+  @Tag("slow")
   void aFarWriterGetsTurnsBesideOneThatNeverPauses(int distance, int watchDelay) {
     Client near = client("near");
     Client far = client("far");

@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** A host that leaves out {@code key_hash} and {@code replication_factor}. */
+@Tag("slow")
 class AdoptedSettingsTest {
   private static final String PARTITIONS = "partition_rings.orders.ring=default";
   private static final String[] WRITTEN = {

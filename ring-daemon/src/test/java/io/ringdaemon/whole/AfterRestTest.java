@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Keepers that hold nothing sleep, but work as soon as they are needed. A sleeping keeper still
  * runs every five seconds, so each test tries several moments of that period.
  */
+@Tag("slow")
 class AfterRestTest {
   private static void rest(WholeCluster cluster, int moment) {
     cluster.runFor(ofSeconds(30).plusMillis(moment));

@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** When the hooks of one daemon call a URL that they share. No request leaves the simulation. */
+@Tag("slow")
 class ChatRatesTest {
   private static final String SLACK = "https://hooks.slack.com/services/T/B/x";
   private static final String DISCORD = "https://discord.com/api/webhooks/1/x";

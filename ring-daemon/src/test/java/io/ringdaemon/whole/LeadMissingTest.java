@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A program under {@code ring-daemon lead} that runs nowhere is reported, and only that. */
+@Tag("slow")
 class LeadMissingTest {
   private final WholeCluster cluster = new WholeCluster(1, Layout.TWO_HOSTS).start();
   private final Workload work = new Workload(cluster);

@@ -13,9 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
+@Tag("slow")
 class MaintenanceTest {
   @ParameterizedTest
-  @Tag("slow")
   @CsvSource({
     "maintenance, 0",
     "maintenance, 2",
@@ -64,7 +64,6 @@ class MaintenanceTest {
   }
 
   @Test
-  @Tag("slow")
   void theNextHostWaitsUntilTheLastHasBeenHealthyForAMinute() {
     try (WholeCluster cluster = new WholeCluster(1, Layout.FIVE_HOSTS).start()) {
       SimHost last = cluster.hosts.get(0);
@@ -95,7 +94,6 @@ class MaintenanceTest {
   }
 
   @Test
-  @Tag("slow")
   void theOnlyOwnerOfAPartitionIsNeeded() {
     try (WholeCluster cluster =
         new WholeCluster(1, Layout.THREE_VOTERS, "partition_rings.orders={partitions: [1]}")) {

@@ -9,9 +9,11 @@ import io.ringdaemon.daemon.process.HttpCall;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the webhook of {@code on_problem} gets. */
+@Tag("slow")
 class MessagesTest {
   private final WholeCluster cluster =
       new WholeCluster(1, Layout.FIVE_HOSTS, "rings.default.auto_forget.after=2m").start();

@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hosts without voters that return after more than {@code tombstone_retention}. */
+@Tag("slow")
 class OldCopiesTest {
   private static final Duration LONG = ofMinutes(15);
 

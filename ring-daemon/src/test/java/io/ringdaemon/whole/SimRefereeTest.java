@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class SimRefereeTest {
   /** Five for each of {@code -Dseeds}. */
   static LongStream seeds() {
@@ -29,14 +30,12 @@ class SimRefereeTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  @Tag("slow")
   void theRulesHold(long seed) throws IOException {
     SimReferee.run(seed);
   }
 
   /** The JDK orders the elements of {@code Set.of} differently in each JVM. */
   @Test
-  @Tag("slow")
   void aSeedRepeatsItsRunInAnotherJvm(@TempDir Path folder) throws Exception {
     Path output = folder.resolve("output");
     Process java =
@@ -64,7 +63,6 @@ class SimRefereeTest {
 
   /** For {@code WholeMutations}: a fault of syncing shows only in a power loss. */
   @Test
-  @Tag("slow")
   void whatWasConfirmedSurvivesBlackouts() throws IOException {
     for (long seed : List.of(0L, 1L, 2L, 4L, 10L, 20L)) {
       SimReferee.run(seed, "blackout");
@@ -73,7 +71,6 @@ class SimRefereeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"lose-host", "cut", "block-calls", "drain", "restart"})
-  @Tag("slow")
   void eachOfTheseFaultsIsSurvivedFiveTimes(String event) throws IOException {
     SimReferee.run(0, event);
   }

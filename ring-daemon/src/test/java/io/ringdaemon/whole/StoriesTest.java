@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The rules for the lead hold under any mix of troubles. */
+@Tag("slow")
 class StoriesTest {
   private static final int STEP = 40;
 
@@ -28,7 +29,6 @@ class StoriesTest {
 
   @ParameterizedTest
   @MethodSource("sample")
-  @Tag("slow")
   void theTableHolds(Story story) {
     holds(story);
   }
@@ -75,7 +75,6 @@ class StoriesTest {
   }
 
   @Test
-  @Tag("slow")
   void aRestartBehindAFirewallMakesNoSecondLeader() {
     holds("port-closed,well,well/1");
     holds("cant-call,well,well/2");
@@ -83,45 +82,38 @@ class StoriesTest {
   }
 
   @Test
-  @Tag("slow")
   void hostsThatStallInTurnDoNotPassTheLeadAround() {
     holds("stalls-seldom,stalls-seldom/1");
     holds("stalls-often,stalls-often,full-disk/131");
   }
 
   @Test
-  @Tag("slow")
   void aCaretakerDoesNotReplaceALeaderThatStalls() {
     holds("stalls-seldom,failing-check/1");
   }
 
   @Test
-  @Tag("slow")
   void aLeaderWhoseDiskHangsGivesWayToACaretaker() {
     holds("hanging-disk,failing-check,dead/243");
   }
 
   @Test
-  @Tag("slow")
   void aRelayThatStallsDoesNotMoveTheLead() {
     holds("stalls-seldom,port-closed,port-closed/234");
     holds("stalls-seldom,port-closed,port-closed/1");
   }
 
   @Test
-  @Tag("slow")
   void aHostWithAWrongClockLeadsIfNoOtherCan() {
     holds("clock-ahead,drained/1");
   }
 
   @Test
-  @Tag("slow")
   void aVoterWhoseDiskWasFullIsHealthyAgainWithoutARestart() {
     holds("full-disk,well,well/voters/1");
   }
 
   @Test
-  @Tag("slow")
   void theOnlyHostLeftLeadsAlthoughItKeepsStalling() {
     holds("dead,stalls-often/1");
   }

@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Daemons whose data directory an update replaces, as those of {@code daemonset.yaml}. */
+@Tag("slow")
 class TemporaryDataTest {
   private static final String OPTION = "data_dir_is_temporary";
 

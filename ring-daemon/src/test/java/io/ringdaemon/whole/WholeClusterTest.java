@@ -3,9 +3,11 @@ package io.ringdaemon.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
+@Tag("slow")
 class WholeClusterTest {
   @Test
   void aKilledLeaderIsReplacedIsReportedOnceAndReturnsWithItsTokens() {

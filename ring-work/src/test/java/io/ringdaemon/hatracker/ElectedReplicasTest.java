@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -45,6 +46,7 @@ class ElectedReplicasTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void mergingKeepsItsLaws(long seed) {
     SplittableRandom chance = new SplittableRandom(seed);
     MergeLaws.check(random(chance), random(chance), random(chance));
@@ -53,6 +55,7 @@ class ElectedReplicasTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void bytesAreTheSameValue(long seed) {
     ElectedReplicas value = random(new SplittableRandom(seed));
     ElectedReplicasCodec codec = ElectedReplicasCodec.INSTANCE;

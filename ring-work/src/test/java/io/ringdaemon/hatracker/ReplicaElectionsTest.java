@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,7 @@ class ReplicaElectionsTest {
    */
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void oneReplicaIsAcceptedAndAnotherTakesOver(long seed) {
     SplittableRandom chance = new SplittableRandom(seed);
     TestNodes all = new TestNodes(1 + chance.nextInt(3), seed, TestNodes.settings());
@@ -280,6 +282,7 @@ class ReplicaElectionsTest {
   /** Clusters that nobody meant to have, because a label differs between all servers. */
   @ParameterizedTest
   @CsvSource({"0, 2000000", "100, 1000000000"})
+  @Tag("slow")
   void oneHundredThousandClustersDontTakeMoreThanAllowed(int perTenant, long memory) {
     TestNodes all =
         new TestNodes(1, 1, new HaTracker.Settings(TestNodes.TIMEOUT, false, perTenant, memory));

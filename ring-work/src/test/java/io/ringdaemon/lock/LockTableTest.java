@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -50,6 +51,7 @@ class LockTableTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void mergingKeepsItsLaws(long seed) {
     SplittableRandom chance = new SplittableRandom(seed);
     MergeLaws.check(random(chance), random(chance), random(chance));
@@ -58,6 +60,7 @@ class LockTableTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void bytesAreTheSameValue(long seed) {
     LockTable value = random(new SplittableRandom(seed));
     LockTableCodec codec = LockTableCodec.INSTANCE;

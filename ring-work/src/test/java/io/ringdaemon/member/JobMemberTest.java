@@ -30,9 +30,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs go on while they are renewed and end when they aren't, in gossip and in a store. */
+@Tag("slow")
 class JobMemberTest {
   private final TestMembers all = new TestMembers("a", "b");
   private final Node leader = all.leader();

@@ -14,9 +14,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Commands of clients succeed although there is no leader for a moment, or its answer is lost. */
+@Tag("slow")
 class LockMemberTest {
   private final TestLocks locks = new TestLocks("a", "b");
   private final TestMembers all = locks.members;

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,7 @@ class ElectionRulesTest {
   }
 
   @Test
+  @Tag("slow")
   void thereIsRoomFor200ElectionsAndACandidateBeyondTheLimitWaits() {
     for (int election = 0; election < 200; election++) {
       for (int number = 0; number < (election == 0 ? 100 : 10); number++) {

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -102,6 +103,7 @@ class HostCrashesTest {
     "x z z, false, 5, 0, ''",
     "z z z, false, 5, 0, ''"
   })
+  @Tag("slow")
   void theHostIsNamedAndNoItemIsBlamed(
       String hosts, boolean quick, int seconds, long delay, String zones) {
     start(hosts, PoolSettings.newBuilder().setJoinDelay(delay).setZoneColumn(zones));

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("FutureReturnValueIgnored") // the tests look at what was begun
@@ -59,6 +60,7 @@ class WorkQueueTest {
   }
 
   @Test
+  @Tag("slow")
   void theyDoIfOneLaneBypassesTheQueue() {
     Consumer<Lane> bypass = lane -> loop.execute(() -> compute("", lane == Lane.LOCKS ? 2 : 0));
     assertThat(latestTick(bypass)).isGreaterThan(Duration.ofSeconds(1));

@@ -81,6 +81,7 @@ class JobCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void aRunThatHangsIsStoppedAndFails() {
     daemon.forget(JOB + "begin").answer(JOB + "begin", 200, GRANTED).answer(JOB + "end", 204, "");
 
@@ -96,6 +97,7 @@ class JobCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void aCronJobRepeatsEachRequestThatFails(@TempDir Path folder) {
     Path renewed = folder.resolve("renewed");
     daemon

@@ -31,11 +31,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Daemons in virtual time, each with one endpoint, which answers five times a second. */
+@Tag("slow")
 public class EtcdClustersTest {
   private static final long OLD = 0xa;
   private static final long NEW = 0xb;

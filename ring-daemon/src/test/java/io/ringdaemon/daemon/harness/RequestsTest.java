@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ class RequestsTest {
     "/api/v1/pools/{pool}/workers/{id}/evict, 504",
     "/v1/kv/{key...}, 500"
   })
+  @Tag("slow")
   void aCommandIsRepeatedAfterAnUndecidedAnswer(String route, int status) throws Exception {
     assertThat(runBeside(route, status)).isEqualTo("0 done");
   }

@@ -100,6 +100,7 @@ class HookRunTest {
   }
 
   @Test
+  @Tag("slow")
   void aWebhookIsPostedAndTriedAgain() throws Exception {
     AtomicInteger asked = new AtomicInteger();
     CompletableFuture<String> posted = new CompletableFuture<>();

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,6 +106,7 @@ class HooksTest {
   }
 
   @Test
+  @Tag("slow")
   void bothEventsArriveInEveryChat() {
     try (ChatServices chats = new ChatServices()) {
       start(chats.hooks(), chats.hooks());

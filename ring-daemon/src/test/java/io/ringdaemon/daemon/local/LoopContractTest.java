@@ -16,12 +16,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * On every loop, a timer that becomes due waits behind the tasks that are queued by then, but not
  * behind a work queue.
  */
+@Tag("slow")
 class LoopContractTest {
   private static final int TASKS = 40;
   private static final Duration TASK = Duration.ofMillis(20);

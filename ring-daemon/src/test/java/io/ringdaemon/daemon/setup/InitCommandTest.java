@@ -29,12 +29,14 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code init} on the first host, whose other hosts don't run. InitIT has the hosts that join. */
+@Tag("slow")
 class InitCommandTest {
   @TempDir Path dir;
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real processes; deadlines are generous but for the one that is the point. */
+@Tag("slow")
 class LeasedCommandTest {
   private static final String IGNORES_TERM = "trap '' TERM; echo >$OUT; exec sleep 600";
 
@@ -110,7 +111,6 @@ class LeasedCommandTest {
   }
 
   @Test
-  @Tag("slow")
   void withoutRenewalItGetsKillBeforeItsLeaseIsOver() throws Exception {
     try (Stalls stalls = new Stalls();
         LeasedCommand command = start(IGNORES_TERM)) {
@@ -127,7 +127,6 @@ class LeasedCommandTest {
   }
 
   @Test
-  @Tag("slow")
   void endKillsItBeforeItsLeaseIsOverWithoutTheWatchdog() throws Exception {
     try (Stalls stalls = new Stalls();
         LeasedCommand command = start(IGNORES_TERM)) {
@@ -204,7 +203,6 @@ class LeasedCommandTest {
 
   /** TERM is due 1.2 s after a renewal, so each has almost a second to spare. */
   @Test
-  @Tag("slow")
   void renewedItGoesOn() {
     Stalls.repeatIfStalled(Duration.ofMillis(800), this::goesOn);
   }
@@ -221,7 +219,6 @@ class LeasedCommandTest {
   }
 
   @Test
-  @Tag("slow")
   void allItStartedEndsWithIt() throws Exception {
     try (LeasedCommand command = start("(trap '' TERM; sleep 60) & echo $!; wait")) {
       long child = child();
@@ -249,7 +246,6 @@ class LeasedCommandTest {
     "setsid env -i, true",
     "setsid env -i, false"
   })
-  @Tag("slow")
   void processesInOtherGroupsAndSessionsEndToo(String starter, boolean programIsGone)
       throws Exception {
     String script = starter + " sh -c 'trap \"\" TERM; echo $$; exec sleep 600' &";
@@ -293,7 +289,6 @@ class LeasedCommandTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("slow")
   void aServiceThatIsStoppedEarlyDoesNotGetTheRestOfItsLease(boolean programIsGone)
       throws Exception {
     String script = "trap '' TERM; echo >$OUT; while :; do sleep 0.1; done";
@@ -312,7 +307,6 @@ class LeasedCommandTest {
   }
 
   @Test
-  @Tag("slow")
   void aWatchdogThatCannotLeaveItsMarkEndsTheCommandAllTheSame() throws Exception {
     String line = Moment.now().line(Duration.ZERO, LeaseTimes.KILL_AFTER_TERM);
     assertThat(endedByWatchdog(Path.of("/no/such/directory/ended"), line)).isTrue();
@@ -320,13 +314,11 @@ class LeasedCommandTest {
 
   /** On a busy host it may be given no time until long after its last deadline. */
   @Test
-  @Tag("slow")
   void aWatchdogThatComesTooLateEndsTheCommandAllTheSame(@TempDir Path folder) throws Exception {
     assertThat(endedByWatchdog(folder.resolve("ended"), "until 10 20\n")).isTrue();
   }
 
   @Test
-  @Tag("slow")
   void aWatchdogWhoseProgramIsGoneBeforeItSaidAnythingEndsTheCommand(@TempDir Path folder)
       throws Exception {
     long program = new ProcessBuilder("true").start().onExit().join().pid();
@@ -335,7 +327,6 @@ class LeasedCommandTest {
 
   /** Cron collects the exit code of a killed {@code job} only when the command has ended. */
   @Test
-  @Tag("slow")
   void aWatchdogNoticesAProgramWhoseExitCodeIsNotCollected() throws Exception {
     Process parent = new ProcessBuilder("sh", "-c", "sleep 1 & echo $!; exec sleep 600").start();
     try {
@@ -424,7 +415,6 @@ class LeasedCommandTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"lapse end", "plan lapse", "plan signal end", "signal end", "lapse signal"})
-  @Tag("slow")
   void aSlowCommandGetsOneTermForAllReasonsToStop(String reasons) throws Exception {
     String script = "exec >>$OUT; trap 'echo TERM' TERM; echo; while :; do sleep 0.1; done";
     try (LeasedCommand command =
@@ -523,7 +513,6 @@ class LeasedCommandTest {
   }
 
   @Test
-  @Tag("slow")
   void withoutSetsidPerlMakesTheSession() throws Exception {
     Path bin = Files.createDirectory(folder.resolve("bin"));
     for (String name : List.of("sh", "perl", "sleep")) {

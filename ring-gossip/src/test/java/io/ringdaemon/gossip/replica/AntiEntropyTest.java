@@ -410,6 +410,7 @@ class AntiEntropyTest {
    */
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void replicasConvergeWithLostReorderedAndDuplicatedMessages(long seed) {
     SplittableRandom chance = new SplittableRandom(seed);
     List<String> names = List.of("a", "b", "c");

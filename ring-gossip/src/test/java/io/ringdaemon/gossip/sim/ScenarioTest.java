@@ -2,7 +2,6 @@ package io.ringdaemon.gossip.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.Sample;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,9 +9,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whole clusters keep their guarantees ({@link Invariants}) under all kinds of faults. */
 @Tag("simulation")
+@Tag("slow")
 class ScenarioTest {
   static List<Scenario> scenarios() {
-    return Sample.of(Scenarios.all(), Integer.getInteger("scenarios.step", 1), 0);
+    return Scenarios.all();
   }
 
   @ParameterizedTest
@@ -22,12 +22,11 @@ class ScenarioTest {
   }
 
   static List<Scenario> realMesh() {
-    return Sample.of(RealMeshStories.ALL, Integer.getInteger("scenarios.step", 1), 0);
+    return RealMeshStories.ALL;
   }
 
   @ParameterizedTest
   @MethodSource("realMesh")
-  @Tag("slow")
   void aSeedRepeatsEachFrameOfTheRealMesh(Scenario scenario) {
     long seed = Seeds.few().findFirst().orElseThrow();
     assertThat(checksum(scenario, seed)).as("seed %d", seed).isEqualTo(checksum(scenario, seed));

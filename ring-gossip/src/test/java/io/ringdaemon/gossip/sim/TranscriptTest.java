@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * is a command, and the indented lines below it are what must happen. After a change of behavior,
  * copy the new transcript from this module's folder {@code target}.
  */
+@Tag("slow")
 class TranscriptTest {
   private static final Path ROOT = Path.of(System.getProperty("project.root"));
 

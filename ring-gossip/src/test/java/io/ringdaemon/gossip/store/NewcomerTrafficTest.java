@@ -54,6 +54,7 @@ class NewcomerTrafficTest {
   /** A message holds only four such entries, so its number of entries says nothing. */
   @ParameterizedTest
   @ValueSource(ints = {6, 20})
+  @Tag("slow")
   void allTrafficOfAJoinIsLittleMoreThanTheRing(int hosts) {
     GossipNet net = new GossipNet(1, false);
     for (int i = 0; i < hosts; i++) {

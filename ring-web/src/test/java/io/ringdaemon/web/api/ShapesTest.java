@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The JSON of the API, field by field. */
@@ -414,6 +415,7 @@ final class ShapesTest {
   }
 
   @Test
+  @Tag("slow")
   void refusedLongPollsTakeNoPlace() {
     for (int i = 0; i <= RingPoll.MAX; i++) {
       assertThat(site.get("/api/v1/rings/default?index=x").status()).isEqualTo(400);

@@ -11,6 +11,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class AuditLogTest {
@@ -83,6 +84,7 @@ final class AuditLogTest {
   }
 
   @Test
+  @Tag("slow")
   void manyAddressesAreCountedTogether() {
     for (int i = 0; i < 2000; i++) {
       write("10.0." + i / 250 + "." + i % 250, 401, 1);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -60,6 +61,7 @@ final class ReadQueueTest {
   }
 
   @Test
+  @Tag("slow")
   void urgentRequestsDoNotWaitForThoseThatOnlyRead() throws Exception {
     HttpServer server = PlainHttp.server(router, Metrics.noop());
     InetSocketAddress address = server.start("127.0.0.1", 0).toCompletableFuture().join();

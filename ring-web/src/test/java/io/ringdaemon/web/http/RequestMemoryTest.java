@@ -184,6 +184,7 @@ final class RequestMemoryTest {
   }
 
   @Test
+  @Tag("slow")
   void roomIsMadeAgainAndAgain() {
     for (int i = 0; i < 100; i++) {
       EmbeddedChannel client = server.connect();

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class ForgetTest {
@@ -309,6 +310,7 @@ final class ForgetTest {
   }
 
   @Test
+  @Tag("slow")
   void ofTheOutcomesTheLastHundredAreKept() {
     var before = service.rings().get(0).ring();
     List<String> pages = new ArrayList<>();

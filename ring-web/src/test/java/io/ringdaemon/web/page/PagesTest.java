@@ -16,6 +16,7 @@ import io.ringdaemon.web.Views;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -147,6 +148,7 @@ final class PagesTest {
   }
 
   @Test
+  @Tag("slow")
   void largeRingShowsProblemsFirstAHundredAtATime() {
     List<Instance> many = new ArrayList<>(Views.many("pod", 2000, 16, "z1", "z2"));
     Instance sick = many.get(1500);

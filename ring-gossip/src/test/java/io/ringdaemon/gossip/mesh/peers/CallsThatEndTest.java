@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What asks other nodes has a limited number of open calls. Each that ends makes room. */
@@ -123,6 +124,7 @@ class CallsThatEndTest {
   }
 
   @Test
+  @Tag("slow")
   void everyNewCallerIsCalledBackHoweverManyCouldNotBeReached() {
     wire.refuses = true;
     IntStream.range(0, 400).forEach(this::call);

@@ -70,6 +70,7 @@ class DistanceTest {
 
   /** A starved host delays each answer by another time, and distance delays all alike. */
   @Test
+  @Tag("slow")
   void delaysThatVaryCountAsOverloadForTenMinutes() {
     start(2, 500);
     Random chance = new Random(1);

@@ -101,6 +101,7 @@ class NetworkFaultsTest {
   }
 
   @Test
+  @Tag("slow")
   void aCutLinkBetweenTwoOfSixHarmsNobodyThoughAHelperIsSlow() {
     cluster.gather(6);
     String one = VirtualCluster.address("n2");
@@ -169,6 +170,7 @@ class NetworkFaultsTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeThatCannotCallItsOnlyPeerIsFineOnceThatHasGone() {
     cluster.gather(2);
     Node caller = cluster.nodes.get("n1");

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The follower n1 sends requests to the leader n2, and has the path tested as the courier does. */
+@Tag("slow")
 class PathTestsTest {
   private static final Set<String> ENDS = Set.of(address("n1"), address("n2"));
 
@@ -121,7 +122,6 @@ class PathTestsTest {
 
   @ParameterizedTest
   @MethodSource("sample")
-  @Tag("slow")
   void messagesFlowAgainWithinSixSecondsAndNobodyIsSuspected(int size, Fault fault) {
     gather(size, size);
     cause(fault);

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,7 @@ class SplitsTest {
 
   @ParameterizedTest
   @CsvSource({"72, 10", "300, 10", "400, 120", "1800, 120"})
+  @Tag("slow")
   void aSplitEndsSoonAfterItsRepairAlthoughTheSeedAndManyHostsAreGone(int seconds, int limit) {
     cluster.memory = new VanishedHosts();
     cluster.gather(5);

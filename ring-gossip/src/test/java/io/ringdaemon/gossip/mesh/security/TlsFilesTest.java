@@ -13,10 +13,12 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** PEM files: read, or refused with the line. */
+@Tag("slow")
 class TlsFilesTest {
   @TempDir static Path folder;
   private static Tls good;

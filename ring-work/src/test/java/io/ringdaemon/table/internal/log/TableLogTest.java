@@ -58,6 +58,7 @@ class TableLogTest {
 
   /** One or two steps fail, and the power goes at a later one. A second life then does the same. */
   @Test
+  @Tag("slow")
   void whatWasConfirmedSurvivesFailuresAndAPowerLossAtEveryStep() throws IOException {
     for (int lossAt = 0; lossAt < 40; lossAt++) {
       for (int failureAt = 0; failureAt <= lossAt; failureAt++) {
