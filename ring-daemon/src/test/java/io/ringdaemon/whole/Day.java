@@ -45,6 +45,10 @@ record Day(String title, Consumer<Workload> script) {
           Math.max(messages, other.messages));
     }
 
+    boolean exceeds(Cost limit) {
+      return !max(limit).equals(limit);
+    }
+
     @Override
     public String toString() {
       return String.format(

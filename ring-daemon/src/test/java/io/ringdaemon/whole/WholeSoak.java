@@ -1,6 +1,7 @@
 package io.ringdaemon.whole;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -24,8 +25,7 @@ public final class WholeSoak {
         LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1])).toArray();
     String filter = args.length > 2 ? args[2] : "";
     if (args[0].equals("--days")) {
-      printDays(seeds, Pattern.compile(filter));
-      return;
+      playDays(seeds, Pattern.compile(filter));
     }
     int failed = 0;
     for (long seed : seeds) {
@@ -63,20 +63,35 @@ public final class WholeSoak {
     System.exit(failed == 0 ? 0 : 1);
   }
 
-  /** Prints the highest cost in each cell. */
-  private static void printDays(long[] seeds, Pattern wanted) {
+  /** Prints the highest cost in each cell, and each seed that costs more than the manual says. */
+  private static void playDays(long[] seeds, Pattern wanted) throws IOException {
+    int failed = 0;
     for (Layout layout : Layout.USUAL) {
       System.out.println("## " + layout);
       for (Day day : Day.ALL) {
         if (wanted.matcher(layout + ": " + day).find()) {
-          Day.Cost cost =
-              LongStream.of(seeds)
-                  .mapToObj(seed -> day.play(layout, seed))
-                  .reduce(Day.Cost::max)
-                  .orElseThrow();
-          System.out.println("| " + day + " | " + cost + " |");
+          failed += playDay(layout, day, seeds);
         }
       }
     }
+    System.out.printf("%d days have cost more than the manual says%n", failed);
+    System.exit(failed == 0 ? 0 : 1);
+  }
+
+  /** Returns how many seeds exceed the limit. */
+  private static int playDay(Layout layout, Day day, long[] seeds) throws IOException {
+    Day.Cost limit = DayLimits.of(layout).get(day.title());
+    Day.Cost highest = new Day.Cost(0, Duration.ZERO, Duration.ZERO, 0);
+    int failed = 0;
+    for (long seed : seeds) {
+      Day.Cost cost = day.play(layout, seed);
+      highest = highest.max(cost);
+      if (limit == null || cost.exceeds(limit)) {
+        System.out.printf("FAILED: seed %d costs %s, and may cost %s%n", seed, cost, limit);
+        failed++;
+      }
+    }
+    System.out.println("| " + day + " | " + highest + " |");
+    return failed;
   }
 }
