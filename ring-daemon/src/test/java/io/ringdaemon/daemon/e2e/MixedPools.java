@@ -37,7 +37,9 @@ final class MixedPools implements AutoCloseable {
       "exec '%s' work %s --id=%s --lease=3m -- sh -c 'exec 9>$POOL_ITEM.lock; flock -n 9 || touch twice;"
           + " echo $POOL_EPOCH $$ $POOL_DATA >$POOL_ITEM.run; exec sleep 3600'";
 
-  private static final String REGISTER = "exec '%s' register cache --id=%s --lead -- sleep 3600";
+  /** The ttl is also the lease of its election. With patient voters, the default is too short. */
+  private static final String REGISTER =
+      "exec '%s' register cache --id=%s --lead --ttl=15s -- sleep 3600";
 
   private static final String LIBRARY =
       "PYTHONPATH='%s/clients/python' exec python3 -B -c 'import ringdaemon, time;"
