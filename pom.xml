@@ -82,7 +82,7 @@
     <test.jit>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jit>
     <simulation.jit>${test.jit}</simulation.jit>
     <!-- The daemons of tests have short lives, in which compiling would take 40 % of the time. The tests of packages keep the launcher's compilers. -->
-    <daemon.jit>${test.jit} -XX:CompileThresholdScaling=5</daemon.jit>
+    <daemon.jit>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5</daemon.jit>
     <daemon.archive>no</daemon.archive> <!-- archiving classes takes longer than it saves in a few starts -->
   </properties>
 
