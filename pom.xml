@@ -34,7 +34,7 @@
     <left.out>**/browser/**</left.out>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <netty.version>4.2.22.Final</netty.version>
     <protobuf.version>4.37.1</protobuf.version>
     <scalecube.version>2.7.10</scalecube.version>
@@ -61,7 +61,7 @@
     <japicmp.version>1.1.0</japicmp.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <googlejavaformat.version>1.28.0</googlejavaformat.version>
+    <googlejavaformat.version>1.30.0</googlejavaformat.version>
     <!-- "mvn verify" runs the quick tests of the rules, and the end-to-end test tagged "smoke".
          The profile "full" also runs tests tagged "slow" (whole daemons, many seeds, real clocks and processes), "mutations"
          (bugs planted in the code, which the simulation must find) and "fuzz" (damaged input). -->
@@ -662,8 +662,8 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>ring-daemon builds with JDK 17 or newer; set JAVA_HOME to one.</message>
+                  <version>[25,)</version>
+                  <message>ring-daemon builds with JDK 25 or newer; set JAVA_HOME to one.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
                   <version>[3.10,)</version>
@@ -739,16 +739,6 @@
       <modules>
         <module>clients/spring</module>
       </modules>
-    </profile>
-    <!-- The last formatter that runs on 17 refuses JVMs from 25 on. This one gives the same format. -->
-    <profile>
-      <id>newer-jdk</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <googlejavaformat.version>1.30.0</googlejavaformat.version>
-      </properties>
     </profile>
   </profiles>
 </project>

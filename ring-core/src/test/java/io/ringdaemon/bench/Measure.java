@@ -38,11 +38,11 @@ public final class Measure {
     long allocated = 0;
     long calls = 0;
     for (int i = 0; i < batches && (i < 10 || System.nanoTime() < until); i++) {
-      long before = THREADS.getThreadAllocatedBytes(Thread.currentThread().getId());
+      long before = THREADS.getThreadAllocatedBytes(Thread.currentThread().threadId());
       long start = System.nanoTime();
       call = batch(call, perBatch, work);
       long took = System.nanoTime() - start;
-      allocated += THREADS.getThreadAllocatedBytes(Thread.currentThread().getId()) - before;
+      allocated += THREADS.getThreadAllocatedBytes(Thread.currentThread().threadId()) - before;
       calls += perBatch;
       tenths.recordValue(Math.max(1, took * 10 / perBatch));
     }

@@ -118,6 +118,7 @@ final class Download {
     }
   }
 
+  @SuppressWarnings("deprecation") // URI.resolve drops the last part of the path for "?page=2"
   private static URL redirect(URL from, HttpResponse<?> response) throws IOException {
     Optional<String> location = response.headers().firstValue("Location");
     if (!REDIRECTS.contains(response.statusCode()) || location.isEmpty()) {
