@@ -92,8 +92,9 @@
                 <include>io/ringdaemon/shard/*.java</include>
                 <include>io/ringdaemon/token/*.java</include>
               </sourceFileIncludes>
-              <!-- Plumbing. WorkerSession is @hidden instead: if it is excluded, javadoc 17 crashes on a type inside a record. -->
+              <!-- Plumbing. -->
               <sourceFileExcludes>
+                <exclude>io/ringdaemon/client/WorkerSession.java</exclude>
                 <exclude>io/ringdaemon/model/*Codec.java</exclude>
                 <exclude>io/ringdaemon/model/SortedTokens.java</exclude>
                 <exclude>io/ringdaemon/model/TokenConflicts.java</exclude>

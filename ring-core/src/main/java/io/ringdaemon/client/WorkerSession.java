@@ -24,10 +24,7 @@ import java.util.stream.Stream;
  *
  * <p>Pure. Times are milliseconds of a clock that starts at 0 or later. The end of one call or
  * timer never causes a pass over all items, because there may be 10,000.
- *
- * @hidden
  */
-@SuppressWarnings("InvalidBlockTag") // javadoc knows @hidden, but Error Prone does not
 public final class WorkerSession {
   /** A time that never comes. */
   public static final long NEVER = Long.MAX_VALUE;
@@ -57,17 +54,9 @@ public final class WorkerSession {
 
   private static final long SECOND = 1_000;
 
-  /**
-   * What to do with the work on an item.
-   *
-   * @hidden
-   */
+  /** What to do with the work on an item. */
   public record Action(Kind kind, String item, long epoch) {
-    /**
-     * {@code OVERDUE}: the work has outlasted the stop time. Interrupt it if you can.
-     *
-     * @hidden
-     */
+    /** {@code OVERDUE}: the work has outlasted the stop time. Interrupt it if you can. */
     public enum Kind {
       START,
       STOP,
@@ -75,11 +64,7 @@ public final class WorkerSession {
     }
   }
 
-  /**
-   * {@code waits}: whether the daemon may delay its answer.
-   *
-   * @hidden
-   */
+  /** {@code waits}: whether the daemon may delay its answer. */
   public record Request(
       long sent,
       boolean waits,
@@ -90,11 +75,7 @@ public final class WorkerSession {
       Map<String, String> failed,
       boolean leaving) {}
 
-  /**
-   * {@code lease} counts from before the request was sent.
-   *
-   * @hidden
-   */
+  /** {@code lease} counts from before the request was sent. */
   public record Answer(
       long version,
       long lease,
