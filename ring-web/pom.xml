@@ -147,7 +147,7 @@
           <trimControlStructures>true</trimControlStructures>
           <compileArgs>
             <compileArg>--release</compileArg>
-            <compileArg>17</compileArg>
+            <compileArg>${maven.compiler.release}</compileArg>
           </compileArgs>
         </configuration>
         <executions>
