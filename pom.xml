@@ -48,7 +48,9 @@
     <prometheus.version>1.10.0</prometheus.version>
     <commonmark.version>0.33.0</commonmark.version>
     <jte.version>3.2.5</jte.version>
-    <jetcd.version>0.8.7</jetcd.version>
+    <jetcd.version>0.8.7</jetcd.version> <!-- 0.8.8 went back to Vert.x 4, which is built for Netty 4.1 -->
+    <vertx.version>5.2.4</vertx.version> <!-- the latest release that includes vertx-grpc -->
+    <jackson2.version>2.23.1</jackson2.version>
     <!-- jetcd's parts want several versions, none of them later than these. -->
     <grpc.version>1.86.0</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -59,9 +61,10 @@
     <consulapi.version>1.4.5</consulapi.version>
     <jsonschema.version>3.0.9</jsonschema.version>
     <japicmp.version>1.1.0</japicmp.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <googlejavaformat.version>1.30.0</googlejavaformat.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <googlejavaformat.version>2.0.0</googlejavaformat.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
     <!-- "mvn verify" runs the quick tests of the rules, and the end-to-end test tagged "smoke".
          The profile "full" also runs tests tagged "slow" (whole daemons, many seeds, real clocks and processes), "mutations"
          (bugs planted in the code, which the simulation must find) and "fuzz" (damaged input). -->
@@ -294,7 +297,7 @@
         <artifactId>jackson-databind</artifactId>
         <version>${jackson.version}</version>
       </dependency>
-      <dependency> <!-- Vert.x, below jetcd, asks for another one when built with JDK 25 -->
+      <dependency> <!-- Vert.x, below jetcd, asks for an older one -->
         <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>${jackson.version}</version>
@@ -346,6 +349,17 @@
         <groupId>io.etcd</groupId>
         <artifactId>jetcd-core</artifactId>
         <version>${jetcd.version}</version>
+      </dependency>
+      <!-- jetcd asks for an older Vert.x, and Vert.x for an older Jackson 2. -->
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc</artifactId>
+        <version>${vertx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>${jackson2.version}</version>
       </dependency>
       <dependency>
         <groupId>gg.jte</groupId>
@@ -627,6 +641,13 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-checkstyle-plugin</artifactId>
           <version>3.6.0</version>
+          <dependencies>
+            <dependency> <!-- The plugin's default can't parse Java 25. -->
+              <groupId>com.puppycrawl.tools</groupId>
+              <artifactId>checkstyle</artifactId>
+              <version>${checkstyle.version}</version>
+            </dependency>
+          </dependencies>
           <configuration>
             <configLocation>${maven.multiModuleProjectDirectory}/.ci/checkstyle.xml</configLocation>
             <propertyExpansion>config.dir=${maven.multiModuleProjectDirectory}/.ci</propertyExpansion>

@@ -6,15 +6,15 @@
   <artifactId>placement-benchmark</artifactId>
   <version>0</version>
   <dependencies>
+    <dependency> <!-- First, so that its slf4j-api is chosen over Kafka's older one. -->
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <version>2.0.20</version>
+    </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
       <version>4.4.0</version>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-nop</artifactId>
-      <version>1.7.36</version>
     </dependency>
   </dependencies>
 </project>
