@@ -480,7 +480,6 @@
               <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <!-- Code that joins strings is compiled here, not at each start: a tenth of a start's work. -->
               <arg>-XDstringConcat=inline</arg>
               <arg>${main.errorprone}</arg>
@@ -526,7 +525,7 @@
             </excludes>
             <excludedGroups>${excludedGroups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx${test.heap} -XX:+UseSerialGC ${test.jit}</argLine>
+            <argLine>-Duser.language=en -Duser.timezone=UTC -Xmx${test.heap} -XX:+UseSerialGC ${test.jit}</argLine>
             <systemPropertyVariables>
               <seeds>${seeds}</seeds>
               <sample>${sample}</sample>
@@ -555,7 +554,7 @@
             </environmentVariables>
             <!-- Each runs a cluster, and a third runs beside them in CI. More overload two cores. -->
             <forkCount>${it.forks}</forkCount>
-            <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx512m -XX:+UseSerialGC ${test.jit} -XX:ReservedCodeCacheSize=128m</argLine>
+            <argLine>-Duser.language=en -Duser.timezone=UTC -Xmx512m -XX:+UseSerialGC ${test.jit} -XX:ReservedCodeCacheSize=128m</argLine>
             <systemPropertyVariables>
               <sample>${sample}</sample>
               <project.root>${maven.multiModuleProjectDirectory}</project.root>
@@ -746,7 +745,7 @@
                   <groups>fuzz</groups>
                   <excludedGroups>none</excludedGroups>
                   <!-- little memory, so that input which makes a decoder allocate too much is noticed -->
-                  <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx128m -XX:+UseSerialGC</argLine>
+                  <argLine>-Duser.language=en -Duser.timezone=UTC -Xmx128m -XX:+UseSerialGC</argLine>
                 </configuration>
               </execution>
             </executions>

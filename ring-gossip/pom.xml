@@ -117,7 +117,7 @@
             <configuration>
               <forkCount>1</forkCount>
               <groups>simulation</groups>
-              <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xms${test.heap} -Xmx${test.heap} -XX:+UseSerialGC ${simulation.jit}</argLine>
+              <argLine>-Duser.language=en -Duser.timezone=UTC -Xms${test.heap} -Xmx${test.heap} -XX:+UseSerialGC ${simulation.jit}</argLine>
               <properties>
                 <configurationParameters>
                   junit.jupiter.execution.parallel.enabled = true
