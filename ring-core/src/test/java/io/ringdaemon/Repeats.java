@@ -51,12 +51,11 @@ public final class Repeats {
   /** The outermost line of this project on the stack, which is usually in the test's method. */
   private static String caller() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames
-                    .filter(frame -> frame.getClassName().startsWith("io.ringdaemon."))
-                    .reduce((inner, outer) -> outer)
-                    .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
-                    .orElseThrow());
+        .walk(frames ->
+            frames
+                .filter(frame -> frame.getClassName().startsWith("io.ringdaemon."))
+                .reduce((inner, outer) -> outer)
+                .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+                .orElseThrow());
   }
 }

@@ -52,20 +52,19 @@ public final class FakePool implements AutoCloseable {
     }
     Item item = new Item(name, ++epoch, data, LeaseTimes.DEFAULT::toMillis);
     FutureTask<Item> result =
-        new FutureTask<>(
-            () -> {
-              try {
-                task.run(item);
-                return item;
-              } catch (Exception failure) {
-                if (item.wasStoppedBy(failure)) {
-                  return item;
-                }
-                throw failure;
-              } finally {
-                item.stop();
-              }
-            });
+        new FutureTask<>(() -> {
+          try {
+            task.run(item);
+            return item;
+          } catch (Exception failure) {
+            if (item.wasStoppedBy(failure)) {
+              return item;
+            }
+            throw failure;
+          } finally {
+            item.stop();
+          }
+        });
     Thread thread = new Thread(result, "ring-worker-item");
     calls.put(name, new Call(item, result, thread));
     thread.setDaemon(true);

@@ -66,13 +66,12 @@ final class FakeRules {
     require(
         isSegment(id) && isPlain(id), "ID", id, "1 to 256 printable characters, and not . or ..");
     require(isPlain(zone), "zone", zone, "up to 256 printable characters");
-    labels.forEach(
-        (name, value) ->
-            require(
-                LABEL.matcher(name).matches() && Printable.text(value).equals(value),
-                "label",
-                name,
-                "a name of 1 to 64 letters, digits and . / - _, and a printable value"));
+    labels.forEach((name, value) ->
+        require(
+            LABEL.matcher(name).matches() && Printable.text(value).equals(value),
+            "label",
+            name,
+            "a name of 1 to 64 letters, digits and . / - _, and a printable value"));
   }
 
   static void checkOptions(RegistrationRequest.Options options) {

@@ -161,11 +161,10 @@ public final class LeaderLease implements AutoCloseable {
           Level.INFO,
           state
               .leader()
-              .map(
-                  leader ->
-                      "the daemon "
-                          + leader.id()
-                          + " leads, and only a process on its host gets the lease. To elect any live process, use Candidate")
+              .map(leader ->
+                  "the daemon "
+                      + leader.id()
+                      + " leads, and only a process on its host gets the lease. To elect any live process, use Candidate")
               .orElse("no daemon leads the ring. See \"ring-daemon status\""));
     }
   }

@@ -76,10 +76,8 @@ public final class Once implements ConnectionOptions<Once> {
     this.name = name;
     this.every = every;
     this.turns =
-        fake.orElse(
-            request ->
-                new JobTurn(
-                    new DaemonTransport(finder.find().get(0)), Timing.REAL, request, timeout));
+        fake.orElse(request ->
+            new JobTurn(new DaemonTransport(finder.find().get(0)), Timing.REAL, request, timeout));
   }
 
   /** {@link #run(Task)} with the default options. */

@@ -191,11 +191,10 @@ final class PoolRoutes implements AutoCloseable {
   /** A list for {@link #sendItems}, from names and their data. */
   static List<?> withData(Map<String, String> items) {
     return items.entrySet().stream()
-        .map(
-            item ->
-                item.getValue().isEmpty()
-                    ? Objects.requireNonNull(item.getKey())
-                    : Map.of("name", item.getKey(), "data", item.getValue()))
+        .map(item ->
+            item.getValue().isEmpty()
+                ? Objects.requireNonNull(item.getKey())
+                : Map.of("name", item.getKey(), "data", item.getValue()))
         .toList();
   }
 

@@ -381,23 +381,21 @@ public final class RingClient implements AutoCloseable {
     CompletableFuture<List<Answer<T>>> result = new CompletableFuture<>();
     world
         .loop()
-        .execute(
-            () -> {
-              try {
-                QuorumCall<T> call = QuorumCall.untilQuorum(world, owners, request, options);
-                var unusedAnswers =
-                    call.result().whenComplete((answers, error) -> end(result, answers, error));
-                var unusedEnd =
-                    result.whenComplete(
-                        (answers, error) -> {
-                          if (error instanceof CancellationException) {
-                            call.cancel();
-                          }
-                        });
-              } catch (IllegalArgumentException e) {
-                result.completeExceptionally(e);
-              }
-            });
+        .execute(() -> {
+          try {
+            QuorumCall<T> call = QuorumCall.untilQuorum(world, owners, request, options);
+            var unusedAnswers =
+                call.result().whenComplete((answers, error) -> end(result, answers, error));
+            var unusedEnd =
+                result.whenComplete((answers, error) -> {
+                  if (error instanceof CancellationException) {
+                    call.cancel();
+                  }
+                });
+          } catch (IllegalArgumentException e) {
+            result.completeExceptionally(e);
+          }
+        });
     return result;
   }
 

@@ -86,12 +86,9 @@ record RingState(Ring ring, Optional<Leader> leader, String selfId, Duration res
 
     String name = fields.text("keyHash");
     return HashFunction.named(name)
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "the ring has key_hash "
-                        + name
-                        + ", which this client doesn't know: upgrade it"));
+        .orElseThrow(() ->
+            new IOException(
+                "the ring has key_hash " + name + ", which this client doesn't know: upgrade it"));
   }
 
   private List<Instance> shared(TreeMap<String, Instance> instances) {

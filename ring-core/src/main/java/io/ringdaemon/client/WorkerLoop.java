@@ -137,9 +137,8 @@ final class WorkerLoop {
 
   private static boolean isExiting(Thread thread) {
     return Stream.of(thread.getStackTrace())
-        .anyMatch(
-            it ->
-                it.getClassName().equals("java.lang.Runtime") && it.getMethodName().equals("exit"));
+        .anyMatch(it ->
+            it.getClassName().equals("java.lang.Runtime") && it.getMethodName().equals("exit"));
   }
 
   /** Any thread. */

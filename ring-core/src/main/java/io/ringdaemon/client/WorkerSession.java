@@ -361,13 +361,12 @@ public final class WorkerSession {
     Map<String, String> failed = new TreeMap<>();
     released.entrySet().stream()
         .limit(MAX_RELEASED)
-        .forEach(
-            item -> {
-              epochs.put(item.getKey(), item.getValue().epoch);
-              if (!item.getValue().givenUp.isEmpty()) {
-                failed.put(item.getKey(), item.getValue().givenUp);
-              }
-            });
+        .forEach(item -> {
+          epochs.put(item.getKey(), item.getValue().epoch);
+          if (!item.getValue().givenUp.isEmpty()) {
+            failed.put(item.getKey(), item.getValue().givenUp);
+          }
+        });
     boolean waits =
         !hasNews
             && released.size() <= MAX_RELEASED
@@ -397,9 +396,8 @@ public final class WorkerSession {
     // The next call of advance starts each new task, or releases it if it isn't to be held.
     Stream.concat(answer.hold.entrySet().stream(), answer.release.entrySet().stream())
         .filter(item -> !released.containsKey(item.getKey()))
-        .forEach(
-            item ->
-                tasks.computeIfAbsent(item.getKey(), name -> new Task(name, item.getValue(), now)));
+        .forEach(item ->
+            tasks.computeIfAbsent(item.getKey(), name -> new Task(name, item.getValue(), now)));
   }
 
   /** {@code workerEnded}: the leader has said that the request's incarnation is over. */

@@ -195,18 +195,16 @@ public final class CommandForwarder<C extends Command, T>
                   }
                   return id;
                 })
-            .whenComplete(
-                (begun, failure) -> {
-                  queued.remove(id);
-                  if (failure instanceof CompletionException bug) { // the loop counts and logs it
-                    world
-                        .loop()
-                        .execute(
-                            () -> {
-                              throw bug;
-                            });
-                  }
-                });
+            .whenComplete((begun, failure) -> {
+              queued.remove(id);
+              if (failure instanceof CompletionException bug) { // the loop counts and logs it
+                world
+                    .loop()
+                    .execute(() -> {
+                      throw bug;
+                    });
+              }
+            });
   }
 
   private void execute(List<Directive<C, T>> todo) {
@@ -266,9 +264,8 @@ public final class CommandForwarder<C extends Command, T>
     } else if (directive instanceof Directive.Timeout<C, T> timeout) {
       count("answered", "sent to clients", "timeout");
       Optional.ofNullable(waiting.remove(timeout.id()))
-          .ifPresent(
-              future ->
-                  future.completeExceptionally(new TimeoutException("nobody answered in time")));
+          .ifPresent(future ->
+              future.completeExceptionally(new TimeoutException("nobody answered in time")));
     } else {
       throw new IllegalStateException("unexpected directive: " + directive);
     }
@@ -293,11 +290,10 @@ public final class CommandForwarder<C extends Command, T>
   private CompletionStage<Result<T>> result(Request<C> request) {
     return executor
         .execute(request)
-        .exceptionally(
-            failure ->
-                Failures.unwrapped(failure) instanceof UnknownOutcomeException
-                    ? Result.unknown(version(), "the store didn't confirm it")
-                    : Result.refused(version(), "the store refused it: " + failure.getMessage()));
+        .exceptionally(failure ->
+            Failures.unwrapped(failure) instanceof UnknownOutcomeException
+                ? Result.unknown(version(), "the store didn't confirm it")
+                : Result.refused(version(), "the store refused it: " + failure.getMessage()));
   }
 
   private void executed(String id, Result<T> result) {

@@ -46,13 +46,12 @@ public final class RecentResults<C extends Command, T> {
       return Optional.of(Result.unknown("", "the leader no longer has its result"));
     }
     return Optional.ofNullable(byId.get(id))
-        .map(
-            entry ->
-                entry.command.equals(command)
-                    ? entry.result
-                    : Result.refused(
-                        entry.result.version(),
-                        "this key was used for another change in the last minute"));
+        .map(entry ->
+            entry.command.equals(command)
+                ? entry.result
+                : Result.refused(
+                    entry.result.version(),
+                    "this key was used for another change in the last minute"));
   }
 
   /** Stores a result, unless the outcome is unknown and a retry may be executed. */

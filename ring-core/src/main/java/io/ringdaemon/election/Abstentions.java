@@ -27,14 +27,13 @@ final class Abstentions {
   void onRecord(LeaderRecord record, long nanoTime) {
     record
         .abstentions()
-        .forEach(
-            (id, abstention) -> {
-              Received known = received.get(id);
-              if (known == null || !known.abstention.equals(abstention)) {
-                long since = known != null && known.lasts(nanoTime) ? known.waitsSince : nanoTime;
-                received.put(id, new Received(abstention, nanoTime, since));
-              }
-            });
+        .forEach((id, abstention) -> {
+          Received known = received.get(id);
+          if (known == null || !known.abstention.equals(abstention)) {
+            long since = known != null && known.lasts(nanoTime) ? known.waitsSince : nanoTime;
+            received.put(id, new Received(abstention, nanoTime, since));
+          }
+        });
     received.keySet().retainAll(record.abstentions().keySet());
   }
 

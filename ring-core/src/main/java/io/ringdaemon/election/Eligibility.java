@@ -184,10 +184,9 @@ final class Eligibility {
   /** The instance that should claim the lead, as the leader or else as the caretaker. */
   Optional<Instance> chosen(ElectionView view) {
     return chosenLeader(view)
-        .or(
-            () ->
-                standings(view)
-                    .caretaker(it -> !it.id().equals(selfId) || hiddenObstacle(view).isEmpty()));
+        .or(() ->
+            standings(view)
+                .caretaker(it -> !it.id().equals(selfId) || hiddenObstacle(view).isEmpty()));
   }
 
   private Optional<Instance> chosenLeader(ElectionView view) {
@@ -244,11 +243,10 @@ final class Eligibility {
     }
     return obstacle(view)
         .map(reason -> reason.needsRepair() ? reason.text() : "it " + reason.text())
-        .or(
-            () ->
-                chosenLeader(view)
-                    .filter(instance -> !instance.id().equals(selfId))
-                    .map(instance -> instance.id() + " should lead now"));
+        .or(() ->
+            chosenLeader(view)
+                .filter(instance -> !instance.id().equals(selfId))
+                .map(instance -> instance.id() + " should lead now"));
   }
 
   /**

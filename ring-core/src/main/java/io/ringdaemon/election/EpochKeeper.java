@@ -38,24 +38,22 @@ final class EpochKeeper {
   /** Reads the stored epoch. Never fails. */
   CompletionStage<Void> load() {
     return withTimeout(store.load(), TIMEOUT)
-        .thenCompose(
-            epoch ->
-                tooHigh(epoch.orElse(0))
-                    ? CompletableFuture.failedFuture(refusal(epoch.orElse(0)))
-                    : CompletableFuture.completedFuture(epoch))
-        .handle(
-            (epoch, failure) -> {
-              loaded = failure == null;
-              if (failure == null) {
-                foundNothing = epoch.isEmpty();
-                saved = epoch.orElse(0);
-                known = Math.max(known, saved);
-                problem = Optional.empty();
-              } else {
-                problem = problem(Obstacle.Kind.EPOCH_UNREADABLE, "read", failure);
-              }
-              return loaded;
-            })
+        .thenCompose(epoch ->
+            tooHigh(epoch.orElse(0))
+                ? CompletableFuture.failedFuture(refusal(epoch.orElse(0)))
+                : CompletableFuture.completedFuture(epoch))
+        .handle((epoch, failure) -> {
+          loaded = failure == null;
+          if (failure == null) {
+            foundNothing = epoch.isEmpty();
+            saved = epoch.orElse(0);
+            known = Math.max(known, saved);
+            problem = Optional.empty();
+          } else {
+            problem = problem(Obstacle.Kind.EPOCH_UNREADABLE, "read", failure);
+          }
+          return loaded;
+        })
         .thenAccept(done -> {});
   }
 
@@ -133,25 +131,23 @@ final class EpochKeeper {
     long epoch = tooHigh(lastSent) ? atLeast : Math.max(atLeast, lastSent);
     lastSent = epoch;
     return withTimeout(store.save(epoch), timeout)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                problem = Optional.empty();
-                saved = epoch;
-              } else {
-                problem = problem(Obstacle.Kind.EPOCH_UNWRITABLE, "written", failure);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            problem = Optional.empty();
+            saved = epoch;
+          } else {
+            problem = problem(Obstacle.Kind.EPOCH_UNWRITABLE, "written", failure);
+          }
+        });
   }
 
   /** Tries to read and write again. Never fails. */
   CompletionStage<Void> recheck() {
     return (loaded ? CompletableFuture.<Void>completedFuture(null) : load())
-        .thenCompose(
-            done ->
-                loaded
-                    ? save(Math.max(saved, known), CHECK_TIMEOUT).handle((ok, failure) -> "")
-                    : CompletableFuture.completedFuture(""))
+        .thenCompose(done ->
+            loaded
+                ? save(Math.max(saved, known), CHECK_TIMEOUT).handle((ok, failure) -> "")
+                : CompletableFuture.completedFuture(""))
         .thenAccept(done -> {});
   }
 
@@ -166,15 +162,14 @@ final class EpochKeeper {
                     answer.completeExceptionally(
                         new TimeoutException(
                             "no answer from the disk for " + timeout.toSeconds() + " s")));
-    work.whenComplete(
-        (value, failure) -> {
-          timer.cancel();
-          if (failure == null) {
-            answer.complete(value);
-          } else {
-            answer.completeExceptionally(failure);
-          }
-        });
+    work.whenComplete((value, failure) -> {
+      timer.cancel();
+      if (failure == null) {
+        answer.complete(value);
+      } else {
+        answer.completeExceptionally(failure);
+      }
+    });
     return answer;
   }
 }

@@ -181,13 +181,12 @@ public record LeaderRecord(
         other.claim.filter(
             theirs -> claim.isEmpty() || Claim.ORDER.compare(theirs, claim.get()) > 0);
     NavigableMap<String, Abstention> newer = new TreeMap<>();
-    other.abstentions.forEach(
-        (id, theirs) -> {
-          Abstention ours = abstentions.get(id);
-          if (ours == null || Abstention.ORDER.compare(theirs, ours) > 0) {
-            newer.put(id, theirs);
-          }
-        });
+    other.abstentions.forEach((id, theirs) -> {
+      Abstention ours = abstentions.get(id);
+      if (ours == null || Abstention.ORDER.compare(theirs, ours) > 0) {
+        newer.put(id, theirs);
+      }
+    });
     boolean later = Ended.ORDER.compare(other.ended, ended) > 0;
     NavigableMap<String, Abstention> all = new TreeMap<>(abstentions);
     all.putAll(newer);

@@ -46,29 +46,27 @@ public final class LeaderRecordCodec implements Codec<LeaderRecord> {
         io.ringdaemon.proto.LeaderRecord.newBuilder().setFloor(leader.floor());
     leader
         .claim()
-        .ifPresent(
-            claim ->
-                proto.setClaim(
-                    io.ringdaemon.proto.Claim.newBuilder()
-                        .setEpoch(claim.epoch())
-                        .setInstanceId(claim.instanceId())
-                        .setAddr(claim.addr())
-                        .setNode(claim.node())
-                        .setLife(claim.life())
-                        .setSinceMillis(claim.since())
-                        .setReleased(claim.released())));
+        .ifPresent(claim ->
+            proto.setClaim(
+                io.ringdaemon.proto.Claim.newBuilder()
+                    .setEpoch(claim.epoch())
+                    .setInstanceId(claim.instanceId())
+                    .setAddr(claim.addr())
+                    .setNode(claim.node())
+                    .setLife(claim.life())
+                    .setSinceMillis(claim.since())
+                    .setReleased(claim.released())));
     leader
         .abstentions()
-        .forEach(
-            (id, abstention) ->
-                proto.putAbstentions(
-                    id,
-                    io.ringdaemon.proto.Abstention.newBuilder()
-                        .setSinceMillis(abstention.since())
-                        .setUntilMillis(abstention.until())
-                        .setEpoch(abstention.epoch())
-                        .setLastResort(abstention.lastResort())
-                        .build()));
+        .forEach((id, abstention) ->
+            proto.putAbstentions(
+                id,
+                io.ringdaemon.proto.Abstention.newBuilder()
+                    .setSinceMillis(abstention.since())
+                    .setUntilMillis(abstention.until())
+                    .setEpoch(abstention.epoch())
+                    .setLastResort(abstention.lastResort())
+                    .build()));
     if (!leader.ended().equals(Ended.NOTHING)) {
       proto.setEnded(
           io.ringdaemon.proto.Ended.newBuilder()

@@ -143,10 +143,9 @@ final class Standings {
     Set<Standing> trusted = Set.of(Standing.READY, Standing.RECOVERING);
     return electorate
         .chooseCaretaker(view, joined.and(it -> trusted.contains(byItself(it))))
-        .or(
-            () ->
-                electorate.chooseCaretaker(
-                    view, joined.and(it -> byItself(it) == Standing.LAST_RESORT)));
+        .or(() ->
+            electorate.chooseCaretaker(
+                view, joined.and(it -> byItself(it) == Standing.LAST_RESORT)));
   }
 
   private boolean waitsForCheck(Instance joining) {

@@ -97,10 +97,8 @@ public final class Pem {
     for (Block block : blocks()) {
       if (block.label.equals(KEY)) {
         return key(decoded(block))
-            .orElseThrow(
-                () ->
-                    new InvalidException(
-                        file, block.line, "not a private key of RSA, EC or Ed25519"));
+            .orElseThrow(() ->
+                new InvalidException(file, block.line, "not a private key of RSA, EC or Ed25519"));
       }
       Optional<PrivateKey> rsa =
           block.label.equals("RSA " + KEY) && !block.base64.contains("ENCRYPTED")

@@ -59,20 +59,19 @@ final class Departure {
   void beginUnregistered(CompletionStage<?> known) {
     begun = true;
     OwnEntry own = context.own();
-    known.thenRun(
-        () -> {
-          boolean announced = own.predecessorsRestart(context.watcher().desc()).isPresent();
-          if (announced || context.writer().busy()) {
-            context
-                .writer()
-                .write(
-                    ring -> own.withoutPredecessorsRestart(own.withoutOurs(ring)),
-                    announced ? ring -> endAfterGossip() : ring -> end(null),
-                    this::end);
-          } else {
-            end(null);
-          }
-        });
+    known.thenRun(() -> {
+      boolean announced = own.predecessorsRestart(context.watcher().desc()).isPresent();
+      if (announced || context.writer().busy()) {
+        context
+            .writer()
+            .write(
+                ring -> own.withoutPredecessorsRestart(own.withoutOurs(ring)),
+                announced ? ring -> endAfterGossip() : ring -> end(null),
+                this::end);
+      } else {
+        end(null);
+      }
+    });
   }
 
   /** Restarts without having registered. The entry stays as it is, and so does its grace. */

@@ -310,9 +310,8 @@ final class Joiner {
         .map(entry -> entry.origin().node())
         .filter(other -> other.known() && other.life() < context.config().node().life())
         .filter(other -> context.liveness().of(other).state() == Liveness.State.ALIVE)
-        .map(
-            other ->
-                "instance %s is already registered by node %s, which is alive; give one of them another node_name, or instance_id if that is set"
-                    .formatted(context.config().instanceId(), other.name()));
+        .map(other ->
+            "instance %s is already registered by node %s, which is alive; give one of them another node_name, or instance_id if that is set"
+                .formatted(context.config().instanceId(), other.name()));
   }
 }

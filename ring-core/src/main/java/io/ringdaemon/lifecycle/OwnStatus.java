@@ -78,17 +78,16 @@ final class OwnStatus {
   CompletionStage<SavedInstance> load() {
     return tokenStore
         .load()
-        .handle(
-            (saved, failure) -> {
-              if (failure == null) {
-                return saved.orElse(SavedInstance.NOTHING);
-              }
-              unreadable =
-                  "its saved tokens and read-only flag could not be read at the start, so it has"
-                      + " those that other nodes knew, or new tokens: "
-                      + Failures.message(failure);
-              return SavedInstance.NOTHING;
-            });
+        .handle((saved, failure) -> {
+          if (failure == null) {
+            return saved.orElse(SavedInstance.NOTHING);
+          }
+          unreadable =
+              "its saved tokens and read-only flag could not be read at the start, so it has"
+                  + " those that other nodes knew, or new tokens: "
+                  + Failures.message(failure);
+          return SavedInstance.NOTHING;
+        });
   }
 
   /**
@@ -118,13 +117,12 @@ final class OwnStatus {
     saved =
         tokenStore
             .save(instance)
-            .handle(
-                (done, failure) -> {
-                  if (number == attempts) {
-                    wrote(instance, failure);
-                  }
-                  return failure == null;
-                });
+            .handle((done, failure) -> {
+              if (number == attempts) {
+                wrote(instance, failure);
+              }
+              return failure == null;
+            });
   }
 
   private void wrote(SavedInstance instance, @Nullable Throwable failure) {

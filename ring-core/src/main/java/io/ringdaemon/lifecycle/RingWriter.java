@@ -58,20 +58,19 @@ final class RingWriter {
     writing = true;
     store
         .cas(key, write.update())
-        .whenComplete(
-            (ring, failure) -> {
-              writing = false;
-              try {
-                if (failure == null) {
-                  write.done().accept(ring);
-                } else {
-                  failures.increment();
-                  write.failed().accept(failure);
-                }
-              } finally {
-                next();
-                afterEach.accept(failure == null);
-              }
-            });
+        .whenComplete((ring, failure) -> {
+          writing = false;
+          try {
+            if (failure == null) {
+              write.done().accept(ring);
+            } else {
+              failures.increment();
+              write.failed().accept(failure);
+            }
+          } finally {
+            next();
+            afterEach.accept(failure == null);
+          }
+        });
   }
 }

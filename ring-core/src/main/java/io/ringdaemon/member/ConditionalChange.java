@@ -51,11 +51,10 @@ final class ConditionalChange {
       KvStore store, Key<V> key, Request<?> request, UnaryOperator<V> update) {
     return store.cas(
         key,
-        new AtMostOnce<V>(
-            value -> {
-              check(request, value.version());
-              return update.apply(value);
-            }));
+        new AtMostOnce<V>(value -> {
+          check(request, value.version());
+          return update.apply(value);
+        }));
   }
 
   /** What a failure means for whoever sent the command. Other failures are the store's. */

@@ -172,12 +172,11 @@ final class PartitionEditor
     }
     ring.owner(add.owner())
         .filter(owner -> owner.partition() != add.partition() && runs(instance.get()))
-        .ifPresent(
-            owner -> {
-              throw new ConditionalChange.RefusedException(
-                  "instance %s is running and owns partition %d: configure its partitions there"
-                      .formatted(id, owner.partition()));
-            });
+        .ifPresent(owner -> {
+          throw new ConditionalChange.RefusedException(
+              "instance %s is running and owns partition %d: configure its partitions there"
+                  .formatted(id, owner.partition()));
+        });
   }
 
   /** A suspected ring-daemon comes back by itself if it runs; another program doesn't. */

@@ -119,16 +119,15 @@ public final class PartitionMember {
             PartitionRingDesc::memory,
             metrics);
     this.ownership =
-        ownership.map(
-            config ->
-                new PartitionOwnership(
-                    world,
-                    store,
-                    at,
-                    config,
-                    instances::ring,
-                    this::leadsInstances,
-                    this::delayedByHealth));
+        ownership.map(config ->
+            new PartitionOwnership(
+                world,
+                store,
+                at,
+                config,
+                instances::ring,
+                this::leadsInstances,
+                this::delayedByHealth));
     this.watch = store.watch(at, this::onValue);
     if (followsKeyHash) {
       instances.listen(() -> onValue(ring.desc()));

@@ -132,11 +132,9 @@ final class RingEditor implements CommandForwarder.Executor<Change, Effect> {
     List<String> alive =
         watcher.ring().instances().stream()
             .filter(one -> !one.health().healthy())
-            .filter(
-                one ->
-                    !reachesMost
-                        || one.desc().timestamp()
-                            > one.health().since().getEpochSecond() + MAX_DELAY)
+            .filter(one ->
+                !reachesMost
+                    || one.desc().timestamp() > one.health().since().getEpochSecond() + MAX_DELAY)
             .map(Instance::id)
             .filter(
                 id -> stored.get().instance(id).filter(one -> one.health().healthy()).isPresent())
@@ -276,11 +274,10 @@ final class RingEditor implements CommandForwarder.Executor<Change, Effect> {
               version[0] = ring.version();
               return request.matches(version[0]);
             })
-        .thenApply(
-            changed -> {
-              ConditionalChange.check(request, version[0]);
-              return store.get(key);
-            });
+        .thenApply(changed -> {
+          ConditionalChange.check(request, version[0]);
+          return store.get(key);
+        });
   }
 
   private RingDesc withReadOnly(RingDesc ring, String id, boolean on) {

@@ -130,24 +130,22 @@ public final class RingCodec implements Codec<RingDesc> {
     entry
         .origin()
         .restart()
-        .ifPresent(
-            restart ->
-                proto
-                    .setRestartLife(restart.life())
-                    .setRestartGraceMillis((int) restart.grace().toMillis()));
+        .ifPresent(restart ->
+            proto
+                .setRestartLife(restart.life())
+                .setRestartGraceMillis((int) restart.grace().toMillis()));
     entry
         .registrant()
-        .ifPresent(
-            process ->
-                proto
-                    .setIncarnation(process.incarnation())
-                    .setRegisteredMillis(process.registeredMillis())
-                    .setRegisteredZone(process.zone())
-                    .setWeight(process.weight())
-                    .setReplicas(process.replicas())
-                    .setSpread(process.spread().number)
-                    .putAllLabels(process.labels())
-                    .setExpired(process.expired()));
+        .ifPresent(process ->
+            proto
+                .setIncarnation(process.incarnation())
+                .setRegisteredMillis(process.registeredMillis())
+                .setRegisteredZone(process.zone())
+                .setWeight(process.weight())
+                .setReplicas(process.replicas())
+                .setSpread(process.spread().number)
+                .putAllLabels(process.labels())
+                .setExpired(process.expired()));
     if (!entry.unknown().isEmpty()) {
       proto.setUnknownFields(CanonicalProtobuf.unknownFields(entry.unknown()));
     }

@@ -54,9 +54,8 @@ public final class PartitionRing {
     this.asOf = asOf;
     this.partitions = desc.partitions();
     desc.owners()
-        .forEach(
-            owner ->
-                owners.computeIfAbsent(owner.partition(), any -> new ArrayList<>()).add(owner));
+        .forEach(owner ->
+            owners.computeIfAbsent(owner.partition(), any -> new ArrayList<>()).add(owner));
     this.all =
         Ring.of(
             new RingOptions(name, 1, false, Duration.ofMinutes(1)).withKeyHash(keyHash),

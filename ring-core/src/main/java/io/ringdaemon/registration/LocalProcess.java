@@ -58,12 +58,11 @@ final class LocalProcess {
             loop.after(wait.compareTo(longest) < 0 ? wait : longest, this::answerWaiting));
     waiting = mine;
     var unused =
-        answer.whenComplete(
-            (sent, failure) -> {
-              if (answer.isCancelled()) {
-                loop.execute(() -> onAborted(mine));
-              }
-            });
+        answer.whenComplete((sent, failure) -> {
+          if (answer.isCancelled()) {
+            loop.execute(() -> onAborted(mine));
+          }
+        });
     return answer;
   }
 

@@ -318,11 +318,10 @@ public final class Registrar {
       local.values().stream()
           .filter(LocalRegistration::isExpired)
           .findFirst()
-          .orElseThrow(
-              () ->
-                  tooMany(
-                      "This daemon has %d registrations, which is the limit. Use fewer processes with a higher weight."
-                          .formatted(MAX_REGISTRATIONS)))
+          .orElseThrow(() ->
+              tooMany(
+                  "This daemon has %d registrations, which is the limit. Use fewer processes with a higher weight."
+                      .formatted(MAX_REGISTRATIONS)))
           .discard();
     }
     ApplicationRing ring = rings.get(name.ring);
@@ -508,10 +507,9 @@ public final class Registrar {
 
   private Set<Name> keptRemnants() {
     Map<Name, Long> timestamps = new LinkedHashMap<>();
-    rings.forEach(
-        (name, ring) ->
-            host.remnant(ring)
-                .ifPresent(it -> timestamps.put(new Name(name, it.id()), it.timestamp())));
+    rings.forEach((name, ring) ->
+        host.remnant(ring)
+            .ifPresent(it -> timestamps.put(new Name(name, it.id()), it.timestamp())));
     return timestamps.entrySet().stream()
         .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
         .limit(MAX_REMNANTS)

@@ -117,16 +117,15 @@ public final class Batch {
       try {
         options
             .executor()
-            .execute(
-                () -> {
-                  CompletionStage<?> sent;
-                  try {
-                    sent = callback.send(share.instance, indexes, cancellation);
-                  } catch (RuntimeException refused) {
-                    sent = CompletableFuture.failedFuture(refused);
-                  }
-                  var unused = sent.whenComplete((done, error) -> tracker.onAnswer(own, error));
-                });
+            .execute(() -> {
+              CompletionStage<?> sent;
+              try {
+                sent = callback.send(share.instance, indexes, cancellation);
+              } catch (RuntimeException refused) {
+                sent = CompletableFuture.failedFuture(refused);
+              }
+              var unused = sent.whenComplete((done, error) -> tracker.onAnswer(own, error));
+            });
       } catch (RuntimeException rejected) {
         tracker.onAnswer(own, rejected);
       }

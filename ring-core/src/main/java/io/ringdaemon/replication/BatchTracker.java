@@ -81,11 +81,10 @@ public final class BatchTracker {
 
   /** Ends the batch before anything was sent. */
   void refuse(Throwable why) {
-    onLoop(
-        () -> {
-          cleanUp();
-          result.completeExceptionally(why);
-        });
+    onLoop(() -> {
+      cleanUp();
+      result.completeExceptionally(why);
+    });
   }
 
   /** Must be called before the first of {@code callbacks} callbacks is started. */
@@ -105,17 +104,16 @@ public final class BatchTracker {
   }
 
   void onAnswer(int[] indexes, @Nullable Throwable error) {
-    onLoop(
-        () -> {
-          if (error == null) {
-            onSuccess(indexes);
-          } else {
-            onFailure(indexes, Failures.unwrapped(error));
-          }
-          if (progress.answered() == progress.callbacks()) {
-            cleanUp();
-          }
-        });
+    onLoop(() -> {
+      if (error == null) {
+        onSuccess(indexes);
+      } else {
+        onFailure(indexes, Failures.unwrapped(error));
+      }
+      if (progress.answered() == progress.callbacks()) {
+        cleanUp();
+      }
+    });
   }
 
   private void onLoop(Runnable event) {

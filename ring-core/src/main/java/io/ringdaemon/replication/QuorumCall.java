@@ -106,13 +106,12 @@ public final class QuorumCall<T> {
   }
 
   private void begin(List<List<Integer>> first) {
-    handle(
-        () -> {
-          first.forEach(this::start);
-          if (tracker.succeeded()) {
-            succeed();
-          }
-        });
+    handle(() -> {
+      first.forEach(this::start);
+      if (tracker.succeeded()) {
+        succeed();
+      }
+    });
   }
 
   private void onLoop(Runnable event) {
@@ -159,13 +158,12 @@ public final class QuorumCall<T> {
   }
 
   private void onTick() {
-    handle(
-        () -> {
-          startNext();
-          if (waiting.isEmpty() && hedging != null) {
-            hedging.stop();
-          }
-        });
+    handle(() -> {
+      startNext();
+      if (waiting.isEmpty() && hedging != null) {
+        hedging.stop();
+      }
+    });
   }
 
   private void onAnswer(int at, T value, @Nullable Throwable error) {
@@ -212,14 +210,13 @@ public final class QuorumCall<T> {
   private void succeed() {
     end();
     List<Answer<T>> returned = new ArrayList<>();
-    answers.forEach(
-        (at, answer) -> {
-          if (tracker.returns(at)) {
-            returned.add(answer);
-          } else {
-            clean(answer.value());
-          }
-        });
+    answers.forEach((at, answer) -> {
+      if (tracker.returns(at)) {
+        returned.add(answer);
+      } else {
+        clean(answer.value());
+      }
+    });
     for (int at = 0; at < calls.size(); at++) {
       Answer<T> answer = answers.get(at);
       if (!options.keepCalls() || answer == null || !tracker.returns(at)) {
@@ -257,10 +254,9 @@ public final class QuorumCall<T> {
     } catch (RuntimeException broken) {
       world
           .loop()
-          .execute(
-              () -> {
-                throw broken;
-              });
+          .execute(() -> {
+            throw broken;
+          });
     }
   }
 }

@@ -67,13 +67,12 @@ public record Health(boolean healthy, Optional<Reason> reason, Instant since, St
    */
   public String status() {
     return reason
-        .map(
-            why ->
-                switch (why) {
-                  case HEARTBEAT, DEAD -> "down";
-                  case SUSPECTED, UNHEARD, RESTARTING -> "suspect";
-                  case CHECK -> "failing";
-                })
+        .map(why ->
+            switch (why) {
+              case HEARTBEAT, DEAD -> "down";
+              case SUSPECTED, UNHEARD, RESTARTING -> "suspect";
+              case CHECK -> "failing";
+            })
         .orElse("healthy");
   }
 }

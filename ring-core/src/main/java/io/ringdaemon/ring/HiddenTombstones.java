@@ -57,10 +57,9 @@ final class HiddenTombstones {
   /** {@code value} with the last entries in place of the tombstones that are still hidden. */
   RingDesc shown(RingDesc value, long nanoTime) {
     kept.values()
-        .removeIf(
-            it ->
-                nanoTime - it.until >= 0
-                    || value.entry(it.entry.id()).filter(InstanceDesc::isTombstone).isEmpty());
+        .removeIf(it ->
+            nanoTime - it.until >= 0
+                || value.entry(it.entry.id()).filter(InstanceDesc::isTombstone).isEmpty());
     RingDesc shown = value;
     for (Kept it : kept.values()) {
       shown = shown.with(it.entry);

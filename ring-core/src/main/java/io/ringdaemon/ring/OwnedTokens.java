@@ -61,10 +61,9 @@ record OwnedTokens(List<Tokens> byOrdinal, Tokens disputed) {
   private static Tokens claimedTwice(int[] sortedClaims, TokenIndex taken) {
     return Tokens.ofInts(
         IntStream.range(0, sortedClaims.length)
-            .filter(
-                i ->
-                    taken.contains(sortedClaims[i])
-                        || (i > 0 && sortedClaims[i - 1] == sortedClaims[i]))
+            .filter(i ->
+                taken.contains(sortedClaims[i])
+                    || (i > 0 && sortedClaims[i - 1] == sortedClaims[i]))
             .map(i -> sortedClaims[i]));
   }
 

@@ -204,15 +204,14 @@ public final class SubringCache {
     }
 
     synchronized void forget(String identifier) {
-      queue.removeIf(
-          name -> {
-            if (!name.identifier.equals(identifier)) {
-              return false;
-            }
-            Shard shard = shards.remove(name);
-            tokens -= shard == null ? 0 : shard.weight;
-            return true;
-          });
+      queue.removeIf(name -> {
+        if (!name.identifier.equals(identifier)) {
+          return false;
+        }
+        Shard shard = shards.remove(name);
+        tokens -= shard == null ? 0 : shard.weight;
+        return true;
+      });
     }
   }
 }

@@ -35,14 +35,13 @@ public final class Printable {
   public static String document(String text) {
     var safe = new StringBuilder(text.length());
     text.chars()
-        .forEach(
-            c -> {
-              if (c == '\n' || isPrintable(c) || Character.isSurrogate((char) c)) {
-                safe.append((char) c);
-              } else {
-                safe.append(String.format(Locale.ROOT, "\\u%04x", c));
-              }
-            });
+        .forEach(c -> {
+          if (c == '\n' || isPrintable(c) || Character.isSurrogate((char) c)) {
+            safe.append((char) c);
+          } else {
+            safe.append(String.format(Locale.ROOT, "\\u%04x", c));
+          }
+        });
     return safe.toString();
   }
 

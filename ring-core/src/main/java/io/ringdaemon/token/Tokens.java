@@ -28,13 +28,12 @@ public final class Tokens {
   public static Tokens of(long... tokens) {
     return ofInts(
         Arrays.stream(tokens)
-            .mapToInt(
-                token -> {
-                  if (token < 0 || token > 0xFFFF_FFFFL) {
-                    throw new IllegalArgumentException("a token is 0..2^32-1, not " + token);
-                  }
-                  return (int) token;
-                }));
+            .mapToInt(token -> {
+              if (token < 0 || token > 0xFFFF_FFFFL) {
+                throw new IllegalArgumentException("a token is 0..2^32-1, not " + token);
+              }
+              return (int) token;
+            }));
   }
 
   /** The given tokens as raw 32-bit patterns, in any order; duplicates are dropped. */

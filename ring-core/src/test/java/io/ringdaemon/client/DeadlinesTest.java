@@ -95,11 +95,10 @@ class DeadlinesTest {
   void theLoopWakesUpTwiceASecondWhileTheDaemonHangs() throws Exception {
     Semaphore wakes = new Semaphore(0);
     Candidate.Builder builder = Candidate.of("billing").transport(granting(LEASE));
-    builder.onlyWhile(
-        () -> {
-          wakes.release();
-          return true;
-        });
+    builder.onlyWhile(() -> {
+      wakes.release();
+      return true;
+    });
     started.complete(true);
     try (Candidate unused = builder.start()) {
       wakes.acquire(3); // two are for the first request

@@ -25,7 +25,8 @@ class FallbackTest {
   private static final String LEAD =
       """
       {"version": 1, "leaseMillis": 600000, "hold": {"leader": 1}, "release": {},
-       "fallback": {"urls": ["http://other"], "host": "own"}}""";
+       "fallback": {"urls": ["http://other"], "host": "own"}}\
+      """;
 
   private final BlockingQueue<Json.Fields> answeredByFallback = new LinkedBlockingQueue<>();
   private final AtomicInteger ownRequests = new AtomicInteger();
@@ -97,12 +98,11 @@ class FallbackTest {
     Candidate.Builder options =
         Candidate.of("web")
             .id("c")
-            .log(
-                (level, text) -> {
-                  if (text.contains("pools.fallback_urls")) {
-                    logged.add(level + " " + text);
-                  }
-                })
+            .log((level, text) -> {
+              if (text.contains("pools.fallback_urls")) {
+                logged.add(level + " " + text);
+              }
+            })
             .ofRegistration(() -> new SecuredDaemon(httpsFrom, answers), () -> true);
 
     Candidate candidate = options.start(term -> term.await(Duration.ofHours(1)));

@@ -93,11 +93,10 @@ class HandoverTest {
   void aSlowListenerDelaysNoViewAndGetsOneCallForAllThatItMissed() throws Exception {
     BlockingQueue<Handover> calls = new LinkedBlockingQueue<>();
     Semaphore finish = new Semaphore(0);
-    client.onHandover(
-        change -> {
-          calls.add(change);
-          finish.acquire();
-        });
+    client.onHandover(change -> {
+      calls.add(change);
+      finish.acquire();
+    });
     show(A, B, "d:1:JOINING:healthy:z:150", "e:1:ACTIVE:down:z:160");
     Handover first = calls.take();
     assertThat(ids(first.peers())).containsExactly("b", "d");
@@ -123,14 +122,13 @@ class HandoverTest {
 
   @Test
   void aListenerThatFailsIsCalledAgainFromTheViewThatItFinished() throws Exception {
-    client.onHandover(
-        change -> {
-          if (change.ring().instanceCount() == 2) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("no space left");
-          }
-          record(change);
-        });
+    client.onHandover(change -> {
+      if (change.ring().instanceCount() == 2) {
+        Thread.currentThread().interrupt();
+        throw new AssertionError("no space left");
+      }
+      record(change);
+    });
     settled(TestViews.json(1, true, A, B, C));
     show(A, B);
     until(() -> time.pausesOf("handover").stream().filter(millis -> millis == 2_000).count() > 4);
@@ -156,11 +154,10 @@ class HandoverTest {
   @Test
   void closingTheClientEndsAListenerThatBlocks() throws Exception {
     CompletableFuture<Thread> thread = new CompletableFuture<>();
-    client.onHandover(
-        change -> {
-          thread.complete(Thread.currentThread());
-          new CountDownLatch(1).await();
-        });
+    client.onHandover(change -> {
+      thread.complete(Thread.currentThread());
+      new CountDownLatch(1).await();
+    });
     show(A);
     Thread blocked = thread.get();
     client.close();
@@ -219,11 +216,10 @@ class HandoverTest {
     client.await(Duration.ofMillis(1));
 
     FutureTask<String> lookup =
-        new FutureTask<>(
-            () -> {
-              client.await(Duration.ofMinutes(5));
-              return client.owner(KEY).id();
-            });
+        new FutureTask<>(() -> {
+          client.await(Duration.ofMinutes(5));
+          return client.owner(KEY).id();
+        });
     Thread waiting = RingClient.thread(lookup, "lookup");
     waiting.start();
     until(() -> waiting.getState() == Thread.State.TIMED_WAITING || lookup.isDone());

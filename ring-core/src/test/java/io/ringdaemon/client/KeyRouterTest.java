@@ -93,10 +93,9 @@ class KeyRouterTest {
   @Test
   void afterTheTimeoutTheErrorNamesKeyInstanceAndCause() {
     KeyRouter hasty = me.router().timeout(Duration.ZERO);
-    assertThatThrownBy(
-            () ->
-                hasty.route(
-                    theirs, () -> "here", owner -> failOnce("b", new ConnectException("refused"))))
+    assertThatThrownBy(() ->
+            hasty.route(
+                theirs, () -> "here", owner -> failOnce("b", new ConnectException("refused"))))
         .hasMessageContainingAll(theirs, "to b", "refused");
     ring.fail("a");
     ring.fail("b");

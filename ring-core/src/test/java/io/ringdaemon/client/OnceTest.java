@@ -91,14 +91,12 @@ class OnceTest {
   void aFailureIsReportedUntilTheDaemonHasItAndThrownOn() {
     failures.addAll(List.of(noLeader(), new RefusedException(409, "/problems/job-waiting", "")));
     IllegalStateException broken = new IllegalStateException("a&b");
-    assertThatThrownBy(
-            () ->
-                once()
-                    .run(
-                        () -> {
-                          failures.add(noLeader());
-                          throw broken;
-                        }))
+    assertThatThrownBy(() ->
+            once()
+                .run(() -> {
+                  failures.add(noLeader());
+                  throw broken;
+                }))
         .isSameAs(broken);
     assertThat(requests).hasSize(5);
     assertThat(requests.get(2)).contains("/begin?", "&waited=1000ms");
@@ -237,11 +235,10 @@ class OnceTest {
   void aRunThatWasNeverRenewedIsLoggedAtItsEnd() throws Exception {
     try (CapturedLog log = new CapturedLog()) {
       once()
-          .run(
-              () -> {
-                now.addAndGet(Duration.ofMillis(30_001).toNanos());
-                answer = "{\"warning\":\"Another run began.\"}";
-              });
+          .run(() -> {
+            now.addAndGet(Duration.ofMillis(30_001).toNanos());
+            answer = "{\"warning\":\"Another run began.\"}";
+          });
       assertThat(log.count("report: its run wasn't renewed for 30 s")).isOne();
       assertThat(log.count("report: Another run began.")).isOne();
     }
@@ -252,12 +249,11 @@ class OnceTest {
     Once inner = new FakeJobs().once("inner", HOUR);
     List<Long> epochs = new ArrayList<>();
     once()
-        .run(
-            () -> {
-              inner.run(DUE, () -> epochs.add(Once.epoch()));
-              inner.run(DUE.plus(HOUR), () -> epochs.add(Once.epoch()));
-              epochs.add(Once.epoch());
-            });
+        .run(() -> {
+          inner.run(DUE, () -> epochs.add(Once.epoch()));
+          inner.run(DUE.plus(HOUR), () -> epochs.add(Once.epoch()));
+          epochs.add(Once.epoch());
+        });
     assertThat(epochs).containsExactly(1L, 2L, 7L);
     assertThatThrownBy(Once::epoch).hasMessageContaining("in the task");
   }

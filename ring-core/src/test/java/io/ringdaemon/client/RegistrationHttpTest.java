@@ -146,7 +146,8 @@ class RegistrationHttpTest {
     String body =
         """
         {"incarnation":"%s","state":"JOINING","address":"10.0.0.5","port":9000,"zone":"z",\
-        "weight":2,"labels":{"city":"東京"},"replicas":3,"spread":"zones","ttl":"1500ms"%s}""";
+        "weight":2,"labels":{"city":"東京"},"replicas":3,"spread":"zones","ttl":"1500ms"%s}\
+        """;
     assertThat(changes.get(0).request()).startsWith("PUT " + PATH + "a%2F%C3%9F%201 ");
     assertThat(changes.get(0).headers())
         .contains("Content-Type: application/json\n", "Authorization: Bearer secret\n")
@@ -409,12 +410,11 @@ class RegistrationHttpTest {
         register(
             builder()
                 .id("w")
-                .onHandover(
-                    change -> {
-                      if (fails.get()) {
-                        throw new IOException("refused");
-                      }
-                    }));
+                .onHandover(change -> {
+                  if (fails.get()) {
+                    throw new IOException("refused");
+                  }
+                }));
     me.ready(LIMIT);
     awaitReport("pending");
 

@@ -133,16 +133,14 @@ class RingClientTest {
   void aListenerThatFailsStopsNeitherTheClientNorOtherListeners() throws Exception {
     Call call = follow(daemon, "v1", "a");
     CompletableFuture<Boolean> told = new CompletableFuture<>();
-    client.onChange(
-        (before, after) -> {
-          throw new IllegalStateException("a bug");
-        });
-    client.onChange(
-        (before, after) -> {
-          if (after.version().equals("v2")) { // listeners may still be called for v1
-            told.complete(true);
-          }
-        });
+    client.onChange((before, after) -> {
+      throw new IllegalStateException("a bug");
+    });
+    client.onChange((before, after) -> {
+      if (after.version().equals("v2")) { // listeners may still be called for v1
+        told.complete(true);
+      }
+    });
     call.event("ring", TestDaemon.ring("v2", "a", "a"));
     assertThat(told).succeedsWithin(LIMIT);
     call.hangUp();

@@ -117,15 +117,14 @@ class RollingDeployTest {
       ring.settle();
 
       RingClient client = ring.client();
-      running.forEach(
-          (id, cache) ->
-              assertThat(cache.select(any -> true))
-                  .as(id)
-                  .isNotEmpty()
-                  .isEqualTo(
-                      written.stream()
-                          .filter(key -> TestViews.ids(client.holders(key)).contains(id))
-                          .collect(Collectors.toSet())));
+      running.forEach((id, cache) ->
+          assertThat(cache.select(any -> true))
+              .as(id)
+              .isNotEmpty()
+              .isEqualTo(
+                  written.stream()
+                      .filter(key -> TestViews.ids(client.holders(key)).contains(id))
+                      .collect(Collectors.toSet())));
     }
   }
 }

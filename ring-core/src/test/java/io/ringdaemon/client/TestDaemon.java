@@ -223,9 +223,10 @@ final class TestDaemon implements Closeable {
   /** A ring without instances, whose leader is {@code leader}. */
   static String ring(String hash, String self, String leader) {
     return """
-        {"replicationFactor": 1, "zoneAware": false, "hash": "%s", "selfId": "%s",\
-         "keyHash": "fnv1a", "restartGraceMillis": 5000,\
-         "leaderId": "%s", "epoch": 7, "instances": []}"""
+    {"replicationFactor": 1, "zoneAware": false, "hash": "%s", "selfId": "%s",\
+     "keyHash": "fnv1a", "restartGraceMillis": 5000,\
+     "leaderId": "%s", "epoch": 7, "instances": []}\
+    """
         .formatted(hash, self, leader);
   }
 
@@ -237,9 +238,10 @@ final class TestDaemon implements Closeable {
   /** The same from instances as {@code ID:STATE:STATUS:ZONE}. Each has one token. */
   static String ring(int replicas, boolean zoneAware, long epoch, Stream<String> instances) {
     return """
-        {"replicationFactor": %d, "zoneAware": %b, "hash": "h", "selfId": "a",\
-         "keyHash": "fnv1a", "restartGraceMillis": 5000,\
-         "leaderId": "a", "epoch": %d, "instances": [%s]}"""
+    {"replicationFactor": %d, "zoneAware": %b, "hash": "h", "selfId": "a",\
+     "keyHash": "fnv1a", "restartGraceMillis": 5000,\
+     "leaderId": "a", "epoch": %d, "instances": [%s]}\
+    """
         .formatted(
             replicas,
             zoneAware,
@@ -250,9 +252,10 @@ final class TestDaemon implements Closeable {
   private static String instance(String text) {
     String[] parts = text.split(":", -1);
     return """
-        {"id": "%s", "state": "%s", "status": "%s", "zone": "%s", "tokens": [%d],\
-         "reason": "of a later release", "readOnly": false, "clockSkewed": false,\
-         "stateChangedAt": "2026-01-01T00:00:00Z", "statusChangedAt": "2026-01-01T00:00:00Z"}"""
+    {"id": "%s", "state": "%s", "status": "%s", "zone": "%s", "tokens": [%d],\
+     "reason": "of a later release", "readOnly": false, "clockSkewed": false,\
+     "stateChangedAt": "2026-01-01T00:00:00Z", "statusChangedAt": "2026-01-01T00:00:00Z"}\
+    """
         .formatted(parts[0], parts[1], parts[2], parts[3].replace("-", ""), (int) text.charAt(0));
   }
 

@@ -27,8 +27,9 @@ final class TestViews {
    */
   static String json(int replicas, boolean zoneAware, String... instances) {
     return """
-        {"replicationFactor": %d, "zoneAware": %b, "spread": "%s", "keyHash": "mixed", "hash": "h",\
-         "selfId": "", "restartGraceMillis": 30000, "instances": [%s]}"""
+    {"replicationFactor": %d, "zoneAware": %b, "spread": "%s", "keyHash": "mixed", "hash": "h",\
+     "selfId": "", "restartGraceMillis": 30000, "instances": [%s]}\
+    """
         .formatted(
             replicas,
             zoneAware,
@@ -46,11 +47,12 @@ final class TestViews {
           default -> "[" + parts[5].replace('+', ',') + "]";
         };
     return """
-        {"id": "%1$s", "state": "%3$s", "status": "%4$s", "zone": "%5$s", "tokens": %6$s,\
-         "reason": "drained for maintenance", "readOnly": false, "clockSkewed": false,\
-         "stateChangedAt": "2026-01-01T00:00:00Z", "statusChangedAt": "2026-01-01T00:00:00Z",\
-         "registration": {"incarnation": "%2$s", "host": "%5$s", "zone": null, "weight": 1,\
-         "replicas": 1, "spread": "hosts", "labels": {"of": "%1$s"}}}"""
+    {"id": "%1$s", "state": "%3$s", "status": "%4$s", "zone": "%5$s", "tokens": %6$s,\
+     "reason": "drained for maintenance", "readOnly": false, "clockSkewed": false,\
+     "stateChangedAt": "2026-01-01T00:00:00Z", "statusChangedAt": "2026-01-01T00:00:00Z",\
+     "registration": {"incarnation": "%2$s", "host": "%5$s", "zone": null, "weight": 1,\
+     "replicas": 1, "spread": "hosts", "labels": {"of": "%1$s"}}}\
+    """
         .formatted(parts[0], parts[1], parts[2], parts[3], zone, tokens);
   }
 

@@ -98,9 +98,8 @@ class WorkerTest {
     assertThat(sleeps && !due.isEmpty()).as("the timer would have slept at %d", now).isFalse();
     Stream<String> actions =
         due.stream()
-            .map(
-                it ->
-                    it.kind().name().toLowerCase(Locale.ROOT) + " " + it.item() + ":" + it.epoch());
+            .map(it ->
+                it.kind().name().toLowerCase(Locale.ROOT) + " " + it.item() + ":" + it.epoch());
     String end = session.hasLeft() ? "left" : session.hasGivenUp() ? "gave up" : "";
     return Stream.concat(actions, Stream.of(end).filter(it -> !it.isEmpty()))
         .collect(Collectors.joining(", "));
@@ -146,7 +145,8 @@ class WorkerTest {
   void anUnchangedAnswerHasTheItemsOfTheDigestThatItsRequestSent() throws IOException {
     String full =
         """
-        {"version": %d, "leaseMillis": 9, "digest": "%s", "hold": {"%s": 1}, "release": {}, "data": {"door": "x"}}""";
+        {"version": %d, "leaseMillis": 9, "digest": "%s", "hold": {"%s": 1}, "release": {}, "data": {"door": "x"}}\
+        """;
     Iterator<String> answers =
         List.of(
                 full.formatted(1, "d1", "door"),
@@ -185,11 +185,10 @@ class WorkerTest {
     List<Object> sent = new ArrayList<>();
     Worker.Builder pool =
         Worker.of("cameras")
-            .transport(
-                (method, path, json, timeout) -> {
-                  sent.addAll(Json.object(json).list("items"));
-                  return new PoolTransport.Response(400, "{\"detail\": \"No rtsp://a:b@c\"}");
-                });
+            .transport((method, path, json, timeout) -> {
+              sent.addAll(Json.object(json).list("items"));
+              return new PoolTransport.Response(400, "{\"detail\": \"No rtsp://a:b@c\"}");
+            });
     assertThatThrownBy(() -> pool.setItems(new TreeMap<>(Map.of("door", "{\"a\"}", "yard", ""))))
         .hasMessage("No rtsp://a:***@c");
     assertThat(sent).containsExactly(Map.of("name", "door", "data", "{\"a\"}"), "yard");

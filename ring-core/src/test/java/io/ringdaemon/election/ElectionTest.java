@@ -139,12 +139,11 @@ class ElectionTest {
     register();
     time.runUntil(Duration.ofSeconds(10), () -> election != null && election.leads());
     List<Boolean> leads = new ArrayList<>();
-    node.execute(
-        () -> {
-          node.work(Duration.ofSeconds(2));
-          election.heartbeat(true);
-          leads.add(election.leads());
-        });
+    node.execute(() -> {
+      node.work(Duration.ofSeconds(2));
+      election.heartbeat(true);
+      leads.add(election.leads());
+    });
     time.runFor(Duration.ofMillis(1));
     assertThat(leads).containsExactly(false);
   }

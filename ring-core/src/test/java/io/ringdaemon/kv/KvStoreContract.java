@@ -331,15 +331,14 @@ public abstract class KvStoreContract {
     Client two = client("two");
     List<InstanceDesc> many =
         IntStream.range(0, 25)
-            .mapToObj(
-                i ->
-                    instance(
-                        one.world(),
-                        RingDesc.EMPTY,
-                        "large-" + i,
-                        IntStream.range(0, InstanceDesc.MAX_TOKENS)
-                            .map(j -> (i * InstanceDesc.MAX_TOKENS + j) * 10_007)
-                            .toArray()))
+            .mapToObj(i ->
+                instance(
+                    one.world(),
+                    RingDesc.EMPTY,
+                    "large-" + i,
+                    IntStream.range(0, InstanceDesc.MAX_TOKENS)
+                        .map(j -> (i * InstanceDesc.MAX_TOKENS + j) * 10_007)
+                        .toArray()))
             .toList();
     CompletableFuture<RingDesc> large = cas(one, ring -> RingDesc.of(many));
     until("it has ended", large::isDone);

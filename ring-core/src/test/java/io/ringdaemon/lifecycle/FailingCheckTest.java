@@ -59,13 +59,12 @@ class FailingCheckTest {
   @Test
   void inARingWithMembersOfOtherProgramsTheHeartbeatIsWithheld() {
     life.runUntil(ACTIVE);
-    ring.change(
-        all ->
-            all.with(
-                InstanceDesc.of("loki-1", "b:1", "")
-                    .withState(ACTIVE)
-                    .withTokens(Tokens.of(5))
-                    .withTimestamp(time.now().getEpochSecond(), 1)));
+    ring.change(all ->
+        all.with(
+            InstanceDesc.of("loki-1", "b:1", "")
+                .withState(ACTIVE)
+                .withTokens(Tokens.of(5))
+                .withTimestamp(time.now().getEpochSecond(), 1)));
     fails("tcp: connection refused");
     long before = life.present().timestamp();
     life.runFor(Duration.ofSeconds(30));

@@ -187,17 +187,15 @@ final class Life {
   /** Runs {@code work} on the loop and returns its stage. */
   <T> CompletableFuture<T> on(Function<Lifecycler, CompletionStage<T>> work) {
     CompletableFuture<T> done = new CompletableFuture<>();
-    node.execute(
-        () ->
-            work.apply(lifecycler)
-                .whenComplete(
-                    (value, error) -> {
-                      if (error == null) {
-                        done.complete(value);
-                      } else {
-                        done.completeExceptionally(error);
-                      }
-                    }));
+    node.execute(() ->
+        work.apply(lifecycler)
+            .whenComplete((value, error) -> {
+              if (error == null) {
+                done.complete(value);
+              } else {
+                done.completeExceptionally(error);
+              }
+            }));
     return done;
   }
 

@@ -162,13 +162,12 @@ class LifecycleModelTest {
     if (!held.isEmpty()) {
       robberies++;
       String robber = "0-" + robberies;
-      ring.change(
-          all ->
-              all.with(
-                  InstanceDesc.of(robber, "r:1", "")
-                      .withState(ACTIVE)
-                      .withTokens(Tokens.of(held.at(0)))
-                      .withTimestamp(time.now().getEpochSecond(), 1)));
+      ring.change(all ->
+          all.with(
+              InstanceDesc.of(robber, "r:1", "")
+                  .withState(ACTIVE)
+                  .withTokens(Tokens.of(held.at(0)))
+                  .withTimestamp(time.now().getEpochSecond(), 1)));
     }
   }
 

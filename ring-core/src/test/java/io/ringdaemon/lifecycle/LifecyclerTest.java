@@ -92,10 +92,9 @@ class LifecyclerTest {
     first.node.kill();
     time.runFor(Duration.ofMinutes(5));
     Life second =
-        start(
-            config ->
-                new LifecyclerConfig(
-                    "a", "new:90", "new", config.node(), 4, SECOND, SECOND, SECOND, true));
+        start(config ->
+            new LifecyclerConfig(
+                "a", "new:90", "new", config.node(), 4, SECOND, SECOND, SECOND, true));
     second.runUntil(JOINING);
     InstanceDesc after = second.present();
     assertThat(after.tokens()).isEqualTo(before.tokens());
@@ -193,15 +192,14 @@ class LifecyclerTest {
     life.runUntil(ACTIVE);
     InstanceDesc own = life.present();
     assertThat(own.versions()).containsEntry(9L, 3L).containsKey(InstanceDesc.RING_DAEMON);
-    ring.change(
-        all ->
-            all.with(
-                InstanceDesc.of("a", "elsewhere:1", "")
-                    .withState(own.state())
-                    .withTokens(own.tokens())
-                    .withRegistered(own.registered())
-                    .withOrigin(own.origin())
-                    .withTimestamp(own.timestamp() + 1, own.sequence())));
+    ring.change(all ->
+        all.with(
+            InstanceDesc.of("a", "elsewhere:1", "")
+                .withState(own.state())
+                .withTokens(own.tokens())
+                .withRegistered(own.registered())
+                .withOrigin(own.origin())
+                .withTimestamp(own.timestamp() + 1, own.sequence())));
     life.runFor(Duration.ofSeconds(6));
     assertThat(life.present().zone()).isEqualTo("zone-a");
     assertThat(life.present().addr()).isEqualTo("a:80");
@@ -365,13 +363,12 @@ class LifecyclerTest {
   }
 
   private void steal(long token) {
-    ring.change(
-        all ->
-            all.with(
-                InstanceDesc.of("0-smaller", "s:1", "")
-                    .withState(ACTIVE)
-                    .withTokens(Tokens.of(token))
-                    .withTimestamp(time.now().getEpochSecond(), 1)));
+    ring.change(all ->
+        all.with(
+            InstanceDesc.of("0-smaller", "s:1", "")
+                .withState(ACTIVE)
+                .withTokens(Tokens.of(token))
+                .withTimestamp(time.now().getEpochSecond(), 1)));
   }
 
   @Test
@@ -392,19 +389,16 @@ class LifecyclerTest {
     time.runUntil(Duration.ofSeconds(10), () -> life.present().sequence() > 2);
     life.runFor(Duration.ofSeconds(4));
     var left = life.on(Lifecycler::leave);
-    ring.check(
-        (before, after) ->
-            after.instance("a").ifPresent(one -> assertThat(one.state()).isNotEqualTo(JOINING)));
+    ring.check((before, after) ->
+        after.instance("a").ifPresent(one -> assertThat(one.state()).isNotEqualTo(JOINING)));
     boolean[] leaving = new boolean[1];
-    ring.check(
-        (before, after) ->
-            after
-                .instance("a")
-                .ifPresent(
-                    one -> {
-                      leaving[0] |= one.state() == LEAVING;
-                      assertThat(leaving[0] && one.state() != LEAVING).isFalse();
-                    }));
+    ring.check((before, after) ->
+        after
+            .instance("a")
+            .ifPresent(one -> {
+              leaving[0] |= one.state() == LEAVING;
+              assertThat(leaving[0] && one.state() != LEAVING).isFalse();
+            }));
     life.runFor(Duration.ofSeconds(30));
     assertThat(left).isCompleted();
     assertThat(life.entry()).isEmpty();
@@ -460,13 +454,12 @@ class LifecyclerTest {
     life.runUntil(JOINING);
     life.runFor(Duration.ofMillis(700));
     long stolen = life.present().tokens().at(0);
-    ring.change(
-        all ->
-            all.with(
-                InstanceDesc.of("0-smaller", "s:1", "")
-                    .withState(ACTIVE)
-                    .withTokens(Tokens.of(stolen))
-                    .withTimestamp(time.now().getEpochSecond(), 1)));
+    ring.change(all ->
+        all.with(
+            InstanceDesc.of("0-smaller", "s:1", "")
+                .withState(ACTIVE)
+                .withTokens(Tokens.of(stolen))
+                .withTimestamp(time.now().getEpochSecond(), 1)));
     life.runFor(Duration.ofMillis(900));
     assertThat(life.present().tokens().longs()).hasSize(4).doesNotContain(stolen);
     assertThat(life.state()).isEqualTo(JOINING);

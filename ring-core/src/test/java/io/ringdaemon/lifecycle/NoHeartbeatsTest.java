@@ -46,11 +46,10 @@ class NoHeartbeatsTest {
   }
 
   private void alter(UnaryOperator<InstanceDesc> change) {
-    ring.change(
-        all -> {
-          InstanceDesc entry = change.apply(all.instance("a").orElseThrow());
-          return all.with(entry.withTimestamp(all.timestampFor("a", time.now()) + 100, 1));
-        });
+    ring.change(all -> {
+      InstanceDesc entry = change.apply(all.instance("a").orElseThrow());
+      return all.with(entry.withTimestamp(all.timestampFor("a", time.now()) + 100, 1));
+    });
   }
 
   @Test

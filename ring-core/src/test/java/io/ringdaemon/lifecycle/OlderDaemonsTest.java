@@ -54,15 +54,14 @@ class OlderDaemonsTest {
 
   /** Level 0 stands for another program. */
   private void register(String id, long level, InstanceState state) {
-    ring.change(
-        all ->
-            all.with(
-                InstanceDesc.of(id, id + ":80", "")
-                    .withState(state)
-                    .withTokens(Tokens.of(id.charAt(0)))
-                    .withVersions(level == 0 ? Map.of() : Map.of(InstanceDesc.RING_DAEMON, level))
-                    .withOrigin(new Origin(new NodeLife("node-" + id, 1), ""))
-                    .withTimestamp(all.timestampFor(id, time.now()), 1)));
+    ring.change(all ->
+        all.with(
+            InstanceDesc.of(id, id + ":80", "")
+                .withState(state)
+                .withTokens(Tokens.of(id.charAt(0)))
+                .withVersions(level == 0 ? Map.of() : Map.of(InstanceDesc.RING_DAEMON, level))
+                .withOrigin(new Origin(new NodeLife("node-" + id, 1), ""))
+                .withTimestamp(all.timestampFor(id, time.now()), 1)));
   }
 
   @Test

@@ -31,15 +31,14 @@ class RenamedHostTest {
   }
 
   private void write(String id, String address, Tokens tokens) {
-    ring.change(
-        all ->
-            all.with(
-                InstanceDesc.of(id, address, "")
-                    .withState(ACTIVE)
-                    .withTokens(tokens)
-                    .withVersions(Map.of(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number()))
-                    .withOrigin(new Origin(new NodeLife(id, 1), ""))
-                    .withTimestamp(all.timestampFor(id, time.now()), 1)));
+    ring.change(all ->
+        all.with(
+            InstanceDesc.of(id, address, "")
+                .withState(ACTIVE)
+                .withTokens(tokens)
+                .withVersions(Map.of(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number()))
+                .withOrigin(new Origin(new NodeLife(id, 1), ""))
+                .withTimestamp(all.timestampFor(id, time.now()), 1)));
   }
 
   private Life start(String id) {

@@ -20,12 +20,11 @@ class RingWriterTest {
     LongAdder failures = new LongAdder();
     List<Throwable> failed = new ArrayList<>();
     RingWriter writer = new RingWriter(ring.from(node), SharedRing.KEY, failures, succeeded -> {});
-    node.enter(
-        () -> {
-          for (int i = 0; i < 100; i++) {
-            writer.write(current -> current, done -> {}, failed::add);
-          }
-        });
+    node.enter(() -> {
+      for (int i = 0; i < 100; i++) {
+        writer.write(current -> current, done -> {}, failed::add);
+      }
+    });
     assertThat(failed).hasSize(35);
     assertThat(failures.sum()).isEqualTo(35);
   }

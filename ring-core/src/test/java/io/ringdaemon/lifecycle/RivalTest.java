@@ -33,14 +33,13 @@ class RivalTest {
   }
 
   private void write(String node, long life) {
-    ring.change(
-        all ->
-            all.with(
-                InstanceDesc.of("a", "a:80", "zone-a")
-                    .withState(JOINING)
-                    .withTokens(Tokens.of(1, 2, 3, 4))
-                    .withOrigin(new Origin(new NodeLife(node, life), ""))
-                    .withTimestamp(all.timestampFor("a", time.now()), 1)));
+    ring.change(all ->
+        all.with(
+            InstanceDesc.of("a", "a:80", "zone-a")
+                .withState(JOINING)
+                .withTokens(Tokens.of(1, 2, 3, 4))
+                .withOrigin(new Origin(new NodeLife(node, life), ""))
+                .withTimestamp(all.timestampFor("a", time.now()), 1)));
   }
 
   @Test

@@ -51,14 +51,13 @@ final class SharedRing {
     RingDesc before = value;
     before
         .changeTo(update.apply(before), time.now())
-        .ifPresent(
-            change -> {
-              value = before.merge(change).value();
-              checks.forEach(check -> check.accept(before, value));
-              RingDesc now = value;
-              List.copyOf(watchers)
-                  .forEach(watcher -> watcher.node().execute(() -> watcher.told().accept(now)));
-            });
+        .ifPresent(change -> {
+          value = before.merge(change).value();
+          checks.forEach(check -> check.accept(before, value));
+          RingDesc now = value;
+          List.copyOf(watchers)
+              .forEach(watcher -> watcher.node().execute(() -> watcher.told().accept(now)));
+        });
   }
 
   /** The ring as that node reaches it. */

@@ -108,18 +108,16 @@ class ChangesTest {
     CompletableFuture<Result<Effect>> answer = new CompletableFuture<>();
     Request<Change> request =
         new Request<>("1", new Change.Forget(List.of("x"), false), 0, List.of(), "test");
-    node.execute(
-        () ->
-            changes
-                .submit(request)
-                .whenComplete(
-                    (result, failure) -> {
-                      if (failure == null) {
-                        answer.complete(result);
-                      } else {
-                        answer.completeExceptionally(failure);
-                      }
-                    }));
+    node.execute(() ->
+        changes
+            .submit(request)
+            .whenComplete((result, failure) -> {
+              if (failure == null) {
+                answer.complete(result);
+              } else {
+                answer.completeExceptionally(failure);
+              }
+            }));
     return answer;
   }
 

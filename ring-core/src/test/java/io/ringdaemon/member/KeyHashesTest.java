@@ -39,10 +39,9 @@ class KeyHashesTest {
     assertUses(observer, HashFunction.MIXED);
 
     all.nodes.values().removeIf(node -> node.loop.dead());
-    observer.loop.enter(
-        () ->
-            observer.store.cas(
-                new Key<>("ring", RingCodec.INSTANCE), ring -> ring.without("a").without("b")));
+    observer.loop.enter(() ->
+        observer.store.cas(
+            new Key<>("ring", RingCodec.INSTANCE), ring -> ring.without("a").without("b")));
     settle();
     assertThat(observer.member.ring().instances()).isEmpty();
     assertUses(observer, HashFunction.MIXED);

@@ -42,14 +42,13 @@ class PartitionEditorTest {
 
   @BeforeEach
   void own() {
-    node.execute(
-        () ->
-            store.cas(
-                KEY,
-                ring ->
-                    ring.with(PartitionDesc.of(1, Tokens.of(1), time.now()))
-                        .with(PartitionDesc.of(2, Tokens.of(2), time.now()))
-                        .with(OwnerDesc.of(OWNER, 1, time.now().getEpochSecond()))));
+    node.execute(() ->
+        store.cas(
+            KEY,
+            ring ->
+                ring.with(PartitionDesc.of(1, Tokens.of(1), time.now()))
+                    .with(PartitionDesc.of(2, Tokens.of(2), time.now()))
+                    .with(OwnerDesc.of(OWNER, 1, time.now().getEpochSecond()))));
     time.runFor(Duration.ofMillis(1));
   }
 
@@ -67,11 +66,10 @@ class PartitionEditorTest {
     List<Result<PartitionRingDesc>> results = new ArrayList<>();
     Ring ring =
         Ring.of(new RingOptions("r", 1, false, Duration.ofMinutes(1)), "0", time.now(), instances);
-    node.execute(
-        () ->
-            new PartitionEditor(node.world(), store, KEY, () -> ring, () -> hears)
-                .execute(new Request<>("1", change, 0, List.of(), "test"))
-                .thenAccept(results::add));
+    node.execute(() ->
+        new PartitionEditor(node.world(), store, KEY, () -> ring, () -> hears)
+            .execute(new Request<>("1", change, 0, List.of(), "test"))
+            .thenAccept(results::add));
     time.runFor(Duration.ofMillis(1));
     assertThat(results).hasSize(1);
     return results.get(0);

@@ -76,29 +76,28 @@ class RingEditorTest {
 
   private Result<Effect> change(KvStore through, Change change) {
     List<Result<Effect>> results = new ArrayList<>();
-    node.execute(
-        () -> {
-          var options = new RingOptions("test", 1, false, Duration.ofMinutes(1));
-          var watcher = new RingWatcher(node.world(), options, store, KEY, Liveness.unknown());
-          var editor =
-              new RingEditor(
-                  node.world(),
-                  "self",
-                  through,
-                  KEY,
-                  watcher,
-                  watcher::ring,
-                  mesh,
-                  new Journal(event -> {}),
-                  null,
-                  null);
-          node.after(
-              Duration.ofMillis(1),
-              () ->
-                  editor
-                      .execute(new Request<>("1", change, 0, List.of(), "test"))
-                      .thenAccept(results::add));
-        });
+    node.execute(() -> {
+      var options = new RingOptions("test", 1, false, Duration.ofMinutes(1));
+      var watcher = new RingWatcher(node.world(), options, store, KEY, Liveness.unknown());
+      var editor =
+          new RingEditor(
+              node.world(),
+              "self",
+              through,
+              KEY,
+              watcher,
+              watcher::ring,
+              mesh,
+              new Journal(event -> {}),
+              null,
+              null);
+      node.after(
+          Duration.ofMillis(1),
+          () ->
+              editor
+                  .execute(new Request<>("1", change, 0, List.of(), "test"))
+                  .thenAccept(results::add));
+    });
     time.runFor(Duration.ofMillis(10));
     assertThat(results).hasSize(1);
     return results.get(0);
@@ -110,20 +109,19 @@ class RingEditorTest {
 
   /** Instances of other programs whose last heartbeat is so old. */
   private void instances(Duration age, String... ids) {
-    node.execute(
-        () ->
-            store.cas(
-                KEY,
-                ring -> {
-                  for (String id : ids) {
-                    ring =
-                        ring.with(
-                            InstanceDesc.of(id, id + ":80", "")
-                                .withState(InstanceState.ACTIVE)
-                                .withTimestamp(time.now().minus(age).getEpochSecond(), 1));
-                  }
-                  return ring;
-                }));
+    node.execute(() ->
+        store.cas(
+            KEY,
+            ring -> {
+              for (String id : ids) {
+                ring =
+                    ring.with(
+                        InstanceDesc.of(id, id + ":80", "")
+                            .withState(InstanceState.ACTIVE)
+                            .withTimestamp(time.now().minus(age).getEpochSecond(), 1));
+              }
+              return ring;
+            }));
     time.runFor(Duration.ofMillis(1));
   }
 

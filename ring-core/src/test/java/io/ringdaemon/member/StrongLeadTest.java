@@ -467,11 +467,10 @@ class StrongLeadTest {
     List<Result<Effect>> results = new ArrayList<>();
     for (Node node : nodes.values()) {
       for (String id : nodes.keySet()) {
-        node.loop.execute(
-            () ->
-                node.member
-                    .change(new Change.SetReadOnly(id, true), "", List.of(), "test")
-                    .thenAccept(results::add));
+        node.loop.execute(() ->
+            node.member
+                .change(new Change.SetReadOnly(id, true), "", List.of(), "test")
+                .thenAccept(results::add));
       }
     }
     time.runUntil(Duration.ofSeconds(1), () -> results.size() == 9);
@@ -480,13 +479,12 @@ class StrongLeadTest {
     nodes
         .get("a")
         .loop
-        .execute(
-            () ->
-                nodes
-                    .get("a")
-                    .member
-                    .change(new Change.SetReadOnly("b", false), "", List.of(stale), "test")
-                    .thenAccept(results::add));
+        .execute(() ->
+            nodes
+                .get("a")
+                .member
+                .change(new Change.SetReadOnly("b", false), "", List.of(stale), "test")
+                .thenAccept(results::add));
     time.runUntil(Duration.ofSeconds(1), () -> results.size() == 10);
     assertThat(results.get(9).outcome()).isEqualTo(Result.Outcome.STALE);
     assertThat(nodes.get("c").member.ring().instances())

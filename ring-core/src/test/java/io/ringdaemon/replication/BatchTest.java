@@ -42,20 +42,19 @@ class BatchTest {
           .withClientError(error -> error instanceof ClientError);
 
   private BatchTracker start(Batch.Lookup lookup, BatchOptions with, int... keys) {
-    return script.on(
-        () ->
-            Batch.start(
-                script.world,
-                lookup,
-                keys,
-                (instance, indexes, batch) -> {
-                  sent.put(instance.id(), indexes);
-                  CompletableFuture<Void> answer = new CompletableFuture<>();
-                  open.put(instance.id(), answer);
-                  return answer;
-                },
-                cancellation,
-                with));
+    return script.on(() ->
+        Batch.start(
+            script.world,
+            lookup,
+            keys,
+            (instance, indexes, batch) -> {
+              sent.put(instance.id(), indexes);
+              CompletableFuture<Void> answer = new CompletableFuture<>();
+              open.put(instance.id(), answer);
+              return answer;
+            },
+            cancellation,
+            with));
   }
 
   private BatchTracker start(Batch.Lookup lookup, int... keys) {
@@ -209,26 +208,24 @@ class BatchTest {
     BatchTracker refused =
         start(
             key -> set("a b c", 1),
-            options.withExecutor(
-                task -> {
-                  throw new RejectedExecutionException("full");
-                }),
+            options.withExecutor(task -> {
+              throw new RejectedExecutionException("full");
+            }),
             1);
     assertThat(error(refused.result())).hasCauseInstanceOf(RejectedExecutionException.class);
     assertThat(cleanups).hasValue(1);
     BatchTracker thrown =
-        script.on(
-            () ->
-                Batch.start(
-                    script.world,
-                    key -> set("a b c", 1),
-                    new int[] {1},
-                    (instance, indexes, batch) -> {
-                      indexes[0] = 99; // the array is the callback's
-                      throw new IllegalStateException("no");
-                    },
-                    cancellation,
-                    options));
+        script.on(() ->
+            Batch.start(
+                script.world,
+                key -> set("a b c", 1),
+                new int[] {1},
+                (instance, indexes, batch) -> {
+                  indexes[0] = 99; // the array is the callback's
+                  throw new IllegalStateException("no");
+                },
+                cancellation,
+                options));
     assertThat(error(thrown.result())).hasCauseInstanceOf(IllegalStateException.class);
   }
 

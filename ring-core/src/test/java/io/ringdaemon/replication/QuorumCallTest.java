@@ -114,12 +114,11 @@ class QuorumCallTest {
   void whoIsAskedFirstIsLeftToChance() {
     List<String> first =
         LongStream.range(0, 200)
-            .mapToObj(
-                seed -> {
-                  Script own = new Script(seed);
-                  own.untilQuorum(set("a b c", 2), own.options().withHedging(Hedging.FEWEST));
-                  return own.asked.get(0);
-                })
+            .mapToObj(seed -> {
+              Script own = new Script(seed);
+              own.untilQuorum(set("a b c", 2), own.options().withHedging(Hedging.FEWEST));
+              return own.asked.get(0);
+            })
             .toList();
     assertThat(first).contains("a", "b", "c");
   }
@@ -235,10 +234,8 @@ class QuorumCallTest {
   void aSorterThatLosesOrDoublesAZoneIsRefused() {
     for (List<String> bad :
         List.of(List.of("a", "b"), List.of("a", "b", "b"), List.of("a", "b", "c", "a"))) {
-      assertThatThrownBy(
-              () ->
-                  script.untilQuorum(
-                      zones(SIX, 1), script.options().withZones((zones, chance) -> bad)))
+      assertThatThrownBy(() ->
+              script.untilQuorum(zones(SIX, 1), script.options().withZones((zones, chance) -> bad)))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("every zone once");
     }
@@ -283,18 +280,17 @@ class QuorumCallTest {
   @Test
   void aRequestThatThrowsOrAnswersAtOnceIsLikeAnyOther() {
     QuorumCall<String> call =
-        script.on(
-            () ->
-                QuorumCall.untilQuorum(
-                    script.world,
-                    set("a b c", 1),
-                    (instance, own) -> {
-                      if (instance.id().equals("b")) {
-                        throw new IllegalStateException("no way");
-                      }
-                      return CompletableFuture.completedFuture(instance.id());
-                    },
-                    script.options()));
+        script.on(() ->
+            QuorumCall.untilQuorum(
+                script.world,
+                set("a b c", 1),
+                (instance, own) -> {
+                  if (instance.id().equals("b")) {
+                    throw new IllegalStateException("no way");
+                  }
+                  return CompletableFuture.completedFuture(instance.id());
+                },
+                script.options()));
     assertThat(values(call.result())).containsExactly("a", "c");
   }
 

@@ -105,11 +105,10 @@ class ReplicationModelTest {
     }
     Set<Integer> complete =
         IntStream.range(0, all.size())
-            .filter(
-                at ->
-                    IntStream.range(0, all.size())
-                        .filter(other -> zone(all.get(other)).equals(zone(all.get(at))))
-                        .allMatch(good::contains))
+            .filter(at ->
+                IntStream.range(0, all.size())
+                    .filter(other -> zone(all.get(other)).equals(zone(all.get(at))))
+                    .allMatch(good::contains))
             .boxed()
             .collect(Collectors.toSet());
     long completeZones = complete.stream().map(at -> zone(all.get(at))).distinct().count();
@@ -165,46 +164,42 @@ class ReplicationModelTest {
             .withHedging(hedging)
             .withTerminal(e -> ((Failed) e).kind == Kind.TERMINAL)
             .withCleanup(cleaned::add);
-    node.execute(
-        () -> {
-          QuorumCall<Integer> call =
-              QuorumCall.untilQuorum(
-                  node.world(),
-                  set,
-                  (instance, own) -> {
-                    int at = instances.indexOf(instance);
-                    assertThat(askedAt.add(at)).as("asked twice").isTrue();
-                    calls.put(at, own);
-                    CompletableFuture<Integer> answer = new CompletableFuture<>();
-                    node.after(
-                        Duration.ofNanos(millis.get(at) * 1_000_000L + at + 1),
-                        () -> {
-                          history.add(new Heard(at, kinds.get(at)));
-                          if (kinds.get(at) == Kind.OK) {
-                            answer.complete(at);
-                          } else {
-                            answer.completeExceptionally(new Failed(kinds.get(at)));
-                          }
-                        });
-                    return answer;
-                  },
-                  options);
-          var unused =
-              call.result()
-                  .whenComplete(
-                      (answers, error) -> {
-                        endedAfter = history.size();
-                        actual =
-                            Optional.of(
-                                error == null
-                                    ? new Verdict(
-                                        true,
-                                        answers.stream()
-                                            .map(Answer::value)
-                                            .collect(Collectors.toSet()))
-                                    : new Verdict(false, Set.of()));
-                      });
-        });
+    node.execute(() -> {
+      QuorumCall<Integer> call =
+          QuorumCall.untilQuorum(
+              node.world(),
+              set,
+              (instance, own) -> {
+                int at = instances.indexOf(instance);
+                assertThat(askedAt.add(at)).as("asked twice").isTrue();
+                calls.put(at, own);
+                CompletableFuture<Integer> answer = new CompletableFuture<>();
+                node.after(
+                    Duration.ofNanos(millis.get(at) * 1_000_000L + at + 1),
+                    () -> {
+                      history.add(new Heard(at, kinds.get(at)));
+                      if (kinds.get(at) == Kind.OK) {
+                        answer.complete(at);
+                      } else {
+                        answer.completeExceptionally(new Failed(kinds.get(at)));
+                      }
+                    });
+                return answer;
+              },
+              options);
+      var unused =
+          call.result()
+              .whenComplete((answers, error) -> {
+                endedAfter = history.size();
+                actual =
+                    Optional.of(
+                        error == null
+                            ? new Verdict(
+                                true,
+                                answers.stream().map(Answer::value).collect(Collectors.toSet()))
+                            : new Verdict(false, Set.of()));
+              });
+    });
     for (int ms = 0; ms < 500; ms++) {
       time.runFor(Duration.ofMillis(1));
       if (actual.isEmpty()) {
@@ -249,13 +244,12 @@ class ReplicationModelTest {
     int keys = chance.nextInt(6);
     List<ReplicationSet> owners =
         IntStream.range(0, keys)
-            .mapToObj(
-                i -> {
-                  List<Instance> some =
-                      ZoneSorter.shuffled(ring.instances(), chance)
-                          .subList(0, 1 + chance.nextInt(size));
-                  return new ReplicationSet(some, chance.nextInt(some.size()));
-                })
+            .mapToObj(i -> {
+              List<Instance> some =
+                  ZoneSorter.shuffled(ring.instances(), chance)
+                      .subList(0, 1 + chance.nextInt(size));
+              return new ReplicationSet(some, chance.nextInt(some.size()));
+            })
             .toList();
     List<Kind> kinds =
         IntStream.range(0, size)
@@ -265,43 +259,41 @@ class ReplicationModelTest {
     List<Integer> called = new ArrayList<>();
     List<String> outcome = new ArrayList<>();
     int[] cleanups = new int[1];
-    node.execute(
-        () -> {
-          BatchTracker tracker =
-              Batch.start(
-                  node.world(),
-                  owners::get,
-                  IntStream.range(0, keys).toArray(),
-                  (instance, indexes, batch) -> {
-                    int at = ring.instances().indexOf(instance);
-                    called.add(at);
-                    CompletableFuture<Void> answer = new CompletableFuture<>();
-                    node.after(
-                        Duration.ofNanos(1 + chance.nextInt(1_000_000)),
-                        () -> {
-                          assertThat(cleanups[0]).isZero();
-                          history.add(new Heard(at, kinds.get(at)));
-                          if (kinds.get(at) == Kind.OK) {
-                            answer.complete(null);
-                          } else {
-                            answer.completeExceptionally(new Failed(kinds.get(at)));
-                          }
-                        });
-                    return answer;
-                  },
-                  new Cancellation(),
-                  BatchOptions.DEFAULTS
-                      .withCleanup(() -> cleanups[0]++)
-                      .withClientError(e -> ((Failed) e).kind == Kind.CLIENT));
-          var unused =
-              tracker
-                  .result()
-                  .whenComplete(
-                      (done, error) -> {
-                        endedAfter = history.size();
-                        outcome.add(error == null ? "OK" : ((Failed) error.getCause()).kind.name());
-                      });
-        });
+    node.execute(() -> {
+      BatchTracker tracker =
+          Batch.start(
+              node.world(),
+              owners::get,
+              IntStream.range(0, keys).toArray(),
+              (instance, indexes, batch) -> {
+                int at = ring.instances().indexOf(instance);
+                called.add(at);
+                CompletableFuture<Void> answer = new CompletableFuture<>();
+                node.after(
+                    Duration.ofNanos(1 + chance.nextInt(1_000_000)),
+                    () -> {
+                      assertThat(cleanups[0]).isZero();
+                      history.add(new Heard(at, kinds.get(at)));
+                      if (kinds.get(at) == Kind.OK) {
+                        answer.complete(null);
+                      } else {
+                        answer.completeExceptionally(new Failed(kinds.get(at)));
+                      }
+                    });
+                return answer;
+              },
+              new Cancellation(),
+              BatchOptions.DEFAULTS
+                  .withCleanup(() -> cleanups[0]++)
+                  .withClientError(e -> ((Failed) e).kind == Kind.CLIENT));
+      var unused =
+          tracker
+              .result()
+              .whenComplete((done, error) -> {
+                endedAfter = history.size();
+                outcome.add(error == null ? "OK" : ((Failed) error.getCause()).kind.name());
+              });
+    });
     time.runFor(Duration.ofSeconds(1));
     for (int prefix = 0; prefix < endedAfter; prefix++) {
       assertThat(outcome(owners, ring, history.subList(0, prefix))).isEmpty();

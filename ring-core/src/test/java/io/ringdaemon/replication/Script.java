@@ -111,12 +111,11 @@ final class Script implements Request<String> {
   static Throwable error(CompletionStage<?> result) {
     List<Throwable> errors = new ArrayList<>();
     var unused =
-        result.whenComplete(
-            (value, error) -> {
-              if (error != null) {
-                errors.add(error);
-              }
-            });
+        result.whenComplete((value, error) -> {
+          if (error != null) {
+            errors.add(error);
+          }
+        });
     return errors.isEmpty() ? null : errors.get(0);
   }
 }

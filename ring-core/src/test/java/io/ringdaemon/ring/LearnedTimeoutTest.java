@@ -87,18 +87,17 @@ class LearnedTimeoutTest {
     private void write() {
       long timestamp = time.now().getEpochSecond();
       if (linked) {
-        node.execute(
-            () -> {
-              heardAt = time.nanoTime();
-              var unused =
-                  store.cas(
-                      KEY,
-                      ring ->
-                          ring.with(
-                              InstanceDesc.of(id, id + ":80", "")
-                                  .withState(state)
-                                  .withTimestamp(timestamp, 1)));
-            });
+        node.execute(() -> {
+          heardAt = time.nanoTime();
+          var unused =
+              store.cas(
+                  KEY,
+                  ring ->
+                      ring.with(
+                          InstanceDesc.of(id, id + ":80", "")
+                              .withState(state)
+                              .withTimestamp(timestamp, 1)));
+        });
       }
     }
 
@@ -108,16 +107,14 @@ class LearnedTimeoutTest {
   }
 
   private void watch() {
-    node.execute(
-        () -> {
-          var options = new RingOptions("r", 1, false, Duration.ofMinutes(1), true);
-          watcher = new RingWatcher(node.world(), options, store, KEY, mesh);
-          watcher.listen(
-              ring ->
-                  ring.instances().stream()
-                      .filter(one -> !one.health().healthy())
-                      .forEach(one -> everDown.add(one.id())));
-        });
+    node.execute(() -> {
+      var options = new RingOptions("r", 1, false, Duration.ofMinutes(1), true);
+      watcher = new RingWatcher(node.world(), options, store, KEY, mesh);
+      watcher.listen(ring ->
+          ring.instances().stream()
+              .filter(one -> !one.health().healthy())
+              .forEach(one -> everDown.add(one.id())));
+    });
     time.runFor(Duration.ofMillis(1));
   }
 

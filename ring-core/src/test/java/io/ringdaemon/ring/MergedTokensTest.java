@@ -51,12 +51,11 @@ class MergedTokensTest {
     SortedTokens claims = TokenConflicts.resolve(all);
     List<Instance> instances = instances(claims::ownedBy);
     Optional<OwnedTokens> owned = OwnedTokens.after(ring, disputed, all);
-    owned.ifPresent(
-        merged ->
-            assertThat(merged)
-                .isEqualTo(
-                    new OwnedTokens(
-                        instances.stream().map(Instance::owned).toList(), claims.disputed())));
+    owned.ifPresent(merged ->
+        assertThat(merged)
+            .isEqualTo(
+                new OwnedTokens(
+                    instances.stream().map(Instance::owned).toList(), claims.disputed())));
     Roster roster = Roster.of(instances, ring.options().zoneAware());
     boolean merges =
         TokenChange.between(ring, instances)

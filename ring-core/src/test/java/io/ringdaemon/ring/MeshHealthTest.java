@@ -55,11 +55,10 @@ class MeshHealthTest {
 
   @BeforeEach
   void watch() {
-    node.execute(
-        () ->
-            watcher =
-                new RingWatcher(
-                    node.world(), new RingOptions("r", 3, false, TIMEOUT), store, KEY, mesh));
+    node.execute(() ->
+        watcher =
+            new RingWatcher(
+                node.world(), new RingOptions("r", 3, false, TIMEOUT), store, KEY, mesh));
     time.runFor(Duration.ofMillis(1));
   }
 

@@ -103,9 +103,8 @@ class NextRingTest {
   /** Tokens that nobody else has. */
   private static Tokens others(List<Instance> all, int at, SplittableRandom chance) {
     return Tokens.ofInts(chance.ints(chance.nextInt(20)))
-        .filter(
-            token ->
-                IntStream.range(0, all.size())
-                    .noneMatch(i -> i != at && all.get(i).owned().contains(token)));
+        .filter(token ->
+            IntStream.range(0, all.size())
+                .noneMatch(i -> i != at && all.get(i).owned().contains(token)));
   }
 }

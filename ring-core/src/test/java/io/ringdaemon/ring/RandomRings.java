@@ -87,14 +87,13 @@ final class RandomRings {
     }
     Map<String, Tokens> owned = TokenConflicts.owned(RingDesc.of(entries).entries());
     return entries.stream()
-        .map(
-            entry ->
-                new Instance(
-                    entry,
-                    owned.getOrDefault(entry.id(), Tokens.NONE),
-                    ill.contains(entry.id()) ? ILL : WELL,
-                    Instant.EPOCH,
-                    false))
+        .map(entry ->
+            new Instance(
+                entry,
+                owned.getOrDefault(entry.id(), Tokens.NONE),
+                ill.contains(entry.id()) ? ILL : WELL,
+                Instant.EPOCH,
+                false))
         .toList();
   }
 

@@ -49,10 +49,8 @@ class RingWatcherTest {
     List<RingWatcher> watcher = new ArrayList<>();
     node.world()
         .loop()
-        .execute(
-            () ->
-                watcher.add(
-                    new RingWatcher(node.world(), options, store, KEY, Liveness.unknown())));
+        .execute(() ->
+            watcher.add(new RingWatcher(node.world(), options, store, KEY, Liveness.unknown())));
     time.runFor(Duration.ofMillis(1));
     watcher.get(0).listen(new Follower(watcher.get(0).ring()));
     int space = chance.nextBoolean() ? 400 : 1 << 30; // conflicts in the narrow one
@@ -92,22 +90,20 @@ class RingWatcherTest {
     var node = time.node();
     InMemoryKvStore store = new InMemoryKvStore(node.world());
     List<Ring> views = new ArrayList<>();
-    node.execute(
-        () -> {
-          RingOptions options = new RingOptions("r", 3, false, Duration.ofMinutes(1));
-          new RingWatcher(node.world(), options, store, KEY, Liveness.unknown()).listen(views::add);
-          store.cas(KEY, ring -> ring.with(entry("a", 1)).with(entry("b", 1)));
-        });
+    node.execute(() -> {
+      RingOptions options = new RingOptions("r", 3, false, Duration.ofMinutes(1));
+      new RingWatcher(node.world(), options, store, KEY, Liveness.unknown()).listen(views::add);
+      store.cas(KEY, ring -> ring.with(entry("a", 1)).with(entry("b", 1)));
+    });
     time.runFor(Duration.ofMillis(1));
     node.execute(() -> store.cas(KEY, ring -> ring.with(entry("b", 2))));
     time.runFor(Duration.ofMillis(1));
     assertThat(InstanceChange.between(views.get(0), views.get(1)))
         .singleElement()
-        .satisfies(
-            change -> {
-              assertThat(change.before().orElseThrow().desc()).isEqualTo(entry("b", 1));
-              assertThat(change.after().orElseThrow().desc()).isEqualTo(entry("b", 2));
-            });
+        .satisfies(change -> {
+          assertThat(change.before().orElseThrow().desc()).isEqualTo(entry("b", 1));
+          assertThat(change.after().orElseThrow().desc()).isEqualTo(entry("b", 2));
+        });
   }
 
   private static InstanceDesc entry(String id, long sequence) {

@@ -149,21 +149,19 @@ class SubringCacheTest {
     try {
       List<Future<?>> readers =
           IntStream.range(0, 4)
-              .<Future<?>>mapToObj(
-                  number ->
-                      threads.submit(
-                          () -> {
-                            for (int i = 0; i < 20_000; i++) {
-                              Ring view = List.of(ring, other, beaten).get((i + number) % 3);
-                              Ring shard = shared.shard(view, "tenant-a", 2);
-                              assertThat(ids(shard)).isEqualTo(view == other ? "0 5" : "4 5");
-                              assertThat(shard.instances()).isSubsetOf(view.instances());
-                              shared.shard(view, "t" + i % 50, 2);
-                              if (i % 100 == 0) {
-                                shared.forget("t" + number);
-                              }
-                            }
-                          }))
+              .<Future<?>>mapToObj(number ->
+                  threads.submit(() -> {
+                    for (int i = 0; i < 20_000; i++) {
+                      Ring view = List.of(ring, other, beaten).get((i + number) % 3);
+                      Ring shard = shared.shard(view, "tenant-a", 2);
+                      assertThat(ids(shard)).isEqualTo(view == other ? "0 5" : "4 5");
+                      assertThat(shard.instances()).isSubsetOf(view.instances());
+                      shared.shard(view, "t" + i % 50, 2);
+                      if (i % 100 == 0) {
+                        shared.forget("t" + number);
+                      }
+                    }
+                  }))
               .toList();
       for (Future<?> reader : readers) {
         reader.get();

@@ -235,16 +235,15 @@ public final class VirtualTime {
       suspended += duration.toNanos();
       List<Task> timers = queue.stream().filter(task -> task.node == this).toList();
       queue.removeAll(timers);
-      timers.forEach(
-          task ->
-              queue.add(
-                  new Task(
-                      task.at + duration.toNanos(),
-                      task.at + duration.toNanos(),
-                      task.order,
-                      this,
-                      task.work,
-                      task.cancelled)));
+      timers.forEach(task ->
+          queue.add(
+              new Task(
+                  task.at + duration.toNanos(),
+                  task.at + duration.toNanos(),
+                  task.order,
+                  this,
+                  task.work,
+                  task.cancelled)));
     }
 
     public boolean frozen() {

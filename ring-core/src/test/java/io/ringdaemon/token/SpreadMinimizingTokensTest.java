@@ -133,10 +133,9 @@ class SpreadMinimizingTokensTest {
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> SpreadMinimizingTokens.of("store-1", "a", List.of("a", "b", "a")))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(
-            () ->
-                SpreadMinimizingTokens.of(
-                    "s-1", "1", List.of("1", "2", "3", "4", "5", "6", "7", "8", "9")))
+    assertThatThrownBy(() ->
+            SpreadMinimizingTokens.of(
+                "s-1", "1", List.of("1", "2", "3", "4", "5", "6", "7", "8", "9")))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

@@ -95,12 +95,11 @@ public record Checkpoint(long revision, long seenAt, Map<String, Long> timestamp
   private static Map<String, Long> timestampsOf(Mergeable<?> value) {
     Set<String> foreign = Set.copyOf(value.writtenByOthers());
     Map<String, Long> found = new HashMap<>();
-    value.eachEntry(
-        (id, timestamp, hash) -> {
-          if (!foreign.contains(id)) {
-            found.put(id, timestamp);
-          }
-        });
+    value.eachEntry((id, timestamp, hash) -> {
+      if (!foreign.contains(id)) {
+        found.put(id, timestamp);
+      }
+    });
     return found;
   }
 

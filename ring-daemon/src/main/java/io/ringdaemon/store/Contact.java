@@ -132,17 +132,16 @@ final class Contact {
     var unused =
         requests
             .write(key, value, NO_SUCH_REVISION)
-            .whenComplete(
-                (refused, failure) -> {
-                  if (trialWrite != trial) {
-                    return; // a real write has ended meanwhile
-                  }
-                  if (failure == null) {
-                    writeSucceeded();
-                  } else {
-                    writeFailed(StoreException.of(failure), key, value);
-                  }
-                });
+            .whenComplete((refused, failure) -> {
+              if (trialWrite != trial) {
+                return; // a real write has ended meanwhile
+              }
+              if (failure == null) {
+                writeSucceeded();
+              } else {
+                writeFailed(StoreException.of(failure), key, value);
+              }
+            });
   }
 
   private void update() {

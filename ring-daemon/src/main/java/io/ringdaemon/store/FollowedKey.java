@@ -21,11 +21,10 @@ record FollowedKey(Link link, String key, RemoteValue<?> value)
     long knownAsOf = value.asOf();
     return link.requests()
         .read(key)
-        .thenCompose(
-            stored ->
-                stored.asOf() < knownAsOf
-                    ? link.requests().readConfirmed(key)
-                    : CompletableFuture.completedFuture(stored));
+        .thenCompose(stored ->
+            stored.asOf() < knownAsOf
+                ? link.requests().readConfirmed(key)
+                : CompletableFuture.completedFuture(stored));
   }
 
   /**
@@ -44,11 +43,8 @@ record FollowedKey(Link link, String key, RemoteValue<?> value)
     }
     return link.requests()
         .hasRevision(key, known.revision())
-        .thenCompose(
-            same ->
-                same
-                    ? CompletableFuture.completedFuture(known)
-                    : link.requests().readConfirmed(key));
+        .thenCompose(same ->
+            same ? CompletableFuture.completedFuture(known) : link.requests().readConfirmed(key));
   }
 
   @Override

@@ -122,21 +122,20 @@ final class KeyFollower<S> {
     var unused =
         request
             .get()
-            .whenComplete(
-                (stored, failure) -> {
-                  if (stopped) {
-                    return;
-                  }
-                  if (failure == null) {
-                    reading = false;
-                    pause.reset();
-                    applyRead(stored, knownAsOf);
-                  } else {
-                    contact.readFailed(StoreException.of(failure));
-                    stopFollowing();
-                    link.world().loop().after(pause.next(), this::readAgain);
-                  }
-                });
+            .whenComplete((stored, failure) -> {
+              if (stopped) {
+                return;
+              }
+              if (failure == null) {
+                reading = false;
+                pause.reset();
+                applyRead(stored, knownAsOf);
+              } else {
+                contact.readFailed(StoreException.of(failure));
+                stopFollowing();
+                link.world().loop().after(pause.next(), this::readAgain);
+              }
+            });
   }
 
   private void readAgain() {
@@ -200,15 +199,14 @@ final class KeyFollower<S> {
     public void failed(Throwable why) {
       link.world()
           .loop()
-          .execute(
-              () -> {
-                if (watching == this) {
-                  stopFollowing(); // else the client may restart it, too
-                  link.metrics().restarts.increment();
-                  // Many nodes may lose their watch together, but should not all return together.
-                  link.world().loop().after(pause.next(), KeyFollower.this::readAndFollow);
-                }
-              });
+          .execute(() -> {
+            if (watching == this) {
+              stopFollowing(); // else the client may restart it, too
+              link.metrics().restarts.increment();
+              // Many nodes may lose their watch together, but should not all return together.
+              link.world().loop().after(pause.next(), KeyFollower.this::readAndFollow);
+            }
+          });
     }
   }
 

@@ -196,21 +196,20 @@ final class KeyWriter<V extends Mergeable<V>> {
     var unused =
         link.requests()
             .readConfirmed(key.name())
-            .whenComplete(
-                (stored, failure) -> {
-                  if (failure == null) {
-                    value.applyState(stored, 0, world.now());
-                    contact.answered(value.valueProblem());
-                    try {
-                      changed.run();
-                    } finally {
-                      attempt();
-                    }
-                  } else {
-                    contact.readFailed(StoreException.of(failure));
-                    retryAfterFailure(List.copyOf(waiting), StoreException.of(failure));
-                  }
-                });
+            .whenComplete((stored, failure) -> {
+              if (failure == null) {
+                value.applyState(stored, 0, world.now());
+                contact.answered(value.valueProblem());
+                try {
+                  changed.run();
+                } finally {
+                  attempt();
+                }
+              } else {
+                contact.readFailed(StoreException.of(failure));
+                retryAfterFailure(List.copyOf(waiting), StoreException.of(failure));
+              }
+            });
   }
 
   /**
@@ -304,26 +303,25 @@ final class KeyWriter<V extends Mergeable<V>> {
     var unused =
         link.requests()
             .write(key.name(), bytes, revision)
-            .whenComplete(
-                (outcome, failure) -> {
-                  if (failure == null) {
-                    answered(changes, outcome);
-                  } else if (StoreException.of(failure).reason() == Reason.REFUSED
-                      && readOnlyAllowed.getAsBoolean()) {
-                    fail(changes, StoreException.of(failure));
-                  } else {
-                    StoreException why = StoreException.of(failure);
-                    if (why.reason() == Reason.TOO_LARGE) {
-                      value.onTooLarge(bytes.length);
-                    }
-                    if (why.reason().mayHaveWritten()) {
-                      changes.forEach(it -> it.onUnconfirmed(new Unconfirmed(revision, why)));
-                    }
-                    contact.writeFailed(why, key.name(), bytes);
-                    checkBackend.run();
-                    retryAfterFailure(changes, why);
-                  }
-                });
+            .whenComplete((outcome, failure) -> {
+              if (failure == null) {
+                answered(changes, outcome);
+              } else if (StoreException.of(failure).reason() == Reason.REFUSED
+                  && readOnlyAllowed.getAsBoolean()) {
+                fail(changes, StoreException.of(failure));
+              } else {
+                StoreException why = StoreException.of(failure);
+                if (why.reason() == Reason.TOO_LARGE) {
+                  value.onTooLarge(bytes.length);
+                }
+                if (why.reason().mayHaveWritten()) {
+                  changes.forEach(it -> it.onUnconfirmed(new Unconfirmed(revision, why)));
+                }
+                contact.writeFailed(why, key.name(), bytes);
+                checkBackend.run();
+                retryAfterFailure(changes, why);
+              }
+            });
   }
 
   /** Notifies watchers before a change completes, as {@link KvStore#cas} promises. */
@@ -355,17 +353,14 @@ final class KeyWriter<V extends Mergeable<V>> {
     String why = "%s: others wrote first, %d times".formatted(key, link.settings().maxAttempts());
     giveUp(
         changes.stream()
-            .filter(
-                it ->
-                    it.wasLastAttempt()
-                        && (turns.isEmpty() || it.age().compareTo(TURN_PATIENCE) > 0))
+            .filter(it ->
+                it.wasLastAttempt() && (turns.isEmpty() || it.age().compareTo(TURN_PATIENCE) > 0))
             .toList(),
         new StoreException(Reason.CONFLICTS, why));
     conflictsInRow++;
-    turns.ifPresent(
-        it ->
-            it.onConflict(
-                conflictsInRow, changes.get(0).age(), Duration.ofNanos(world.nanoTime() - sentAt)));
+    turns.ifPresent(it ->
+        it.onConflict(
+            conflictsInRow, changes.get(0).age(), Duration.ofNanos(world.nanoTime() - sentAt)));
     attemptAfter(
         conflictsInRow % 2 == 1 || turns.filter(WriteTurns::isOwn).isPresent()
             ? Duration.ZERO

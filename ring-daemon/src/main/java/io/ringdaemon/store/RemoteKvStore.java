@@ -156,14 +156,13 @@ public final class RemoteKvStore implements SealedValues, CopiedValues {
   public CompletionStage<Optional<byte[]>> peek(String key) {
     return link.requests()
         .read(key)
-        .thenApply(
-            stored -> {
-              try {
-                return stored.bytes().map(StoredForm::decompress);
-              } catch (MalformedValueException otherData) {
-                return Optional.empty();
-              }
-            });
+        .thenApply(stored -> {
+          try {
+            return stored.bytes().map(StoredForm::decompress);
+          } catch (MalformedValueException otherData) {
+            return Optional.empty();
+          }
+        });
   }
 
   /**
@@ -367,38 +366,35 @@ public final class RemoteKvStore implements SealedValues, CopiedValues {
       var unused =
           latest
               .get()
-              .whenComplete(
-                  (read, failure) -> {
-                    if (failure == null && value.valueProblem().isEmpty()) {
-                      current.complete(null);
-                    } else if (!current.isDone()) {
-                      world.loop().after(READ_PAUSE, () -> readUntilDone(current));
-                    }
-                  });
+              .whenComplete((read, failure) -> {
+                if (failure == null && value.valueProblem().isEmpty()) {
+                  current.complete(null);
+                } else if (!current.isDone()) {
+                  world.loop().after(READ_PAUSE, () -> readUntilDone(current));
+                }
+              });
     }
 
     private CompletionStage<V> read() {
       long knownAsOf = value.asOf();
       return followed
           .latest()
-          .thenApply(
-              stored -> {
-                value.applyState(stored, knownAsOf, world.now());
-                contact.answered(value.valueProblem());
-                reportChange();
-                return value.view();
-              });
+          .thenApply(stored -> {
+            value.applyState(stored, knownAsOf, world.now());
+            contact.answered(value.valueProblem());
+            reportChange();
+            return value.view();
+          });
     }
 
     private CompletionStage<Void> delete() {
       return link.requests()
           .delete(key)
-          .thenAccept(
-              gone -> {
-                value.applyState(gone, 0, world.now());
-                contact.answered(value.valueProblem());
-                reportChange();
-              });
+          .thenAccept(gone -> {
+            value.applyState(gone, 0, world.now());
+            contact.answered(value.valueProblem());
+            reportChange();
+          });
     }
   }
 }

@@ -85,12 +85,11 @@ final class RemoteMap<V> implements StoredMap<V> {
 
   @Override
   public void forEach(BiConsumer<String, V> action) {
-    entries.forEach(
-        (name, entry) -> {
-          if (entry.value != null) {
-            action.accept(name, entry.value);
-          }
-        });
+    entries.forEach((name, entry) -> {
+      if (entry.value != null) {
+        action.accept(name, entry.value);
+      }
+    });
   }
 
   @Override
@@ -138,30 +137,28 @@ final class RemoteMap<V> implements StoredMap<V> {
     var unused =
         link.requests()
             .write(prefix + name, bytes, known == null ? 0 : known.revision)
-            .whenComplete(
-                (outcome, failure) -> {
-                  if (failure != null) {
-                    StoreException why = StoreException.of(failure);
-                    contact.writeFailed(why, prefix + name, bytes);
-                    follower.readNow();
-                    done.completeExceptionally(why);
-                    return;
-                  }
-                  contact.writeSucceeded();
-                  applyAnswer(name, outcome.current());
-                  if (outcome.written()) {
-                    done.complete(after);
-                  } else if (attempts < MAX_ATTEMPTS) {
-                    link.metrics().conflicts.increment();
-                    attempt(name, update, attempts + 1, done);
-                  } else {
-                    done.completeExceptionally(
-                        new StoreException(
-                            Reason.CONFLICTS,
-                            "%s%s: others wrote first, %d times"
-                                .formatted(prefix, name, attempts)));
-                  }
-                });
+            .whenComplete((outcome, failure) -> {
+              if (failure != null) {
+                StoreException why = StoreException.of(failure);
+                contact.writeFailed(why, prefix + name, bytes);
+                follower.readNow();
+                done.completeExceptionally(why);
+                return;
+              }
+              contact.writeSucceeded();
+              applyAnswer(name, outcome.current());
+              if (outcome.written()) {
+                done.complete(after);
+              } else if (attempts < MAX_ATTEMPTS) {
+                link.metrics().conflicts.increment();
+                attempt(name, update, attempts + 1, done);
+              } else {
+                done.completeExceptionally(
+                    new StoreException(
+                        Reason.CONFLICTS,
+                        "%s%s: others wrote first, %d times".formatted(prefix, name, attempts)));
+              }
+            });
   }
 
   @Override
@@ -195,23 +192,22 @@ final class RemoteMap<V> implements StoredMap<V> {
    */
   private void applyStates(Map<String, Stored> states, long replaceUpTo) {
     Map<String, Optional<V>> changes = new HashMap<>();
-    states.forEach(
-        (key, stored) -> {
-          String name = key.substring(prefix.length());
-          Entry<V> known = entries.get(name);
-          boolean allowOlder = known != null && known.revision <= replaceUpTo;
-          if (stored.bytes().isEmpty()) {
-            if (known != null && (allowOlder || stored.asOf() > known.revision)) {
-              removeEntry(name);
-              changes.put(name, Optional.empty());
-            }
-          } else if (known == null
-              ? stored.revision() > removed.getOrDefault(name, 0L)
-              : stored.revision() > known.revision
-                  || (allowOlder && stored.revision() != known.revision)) {
-            putEntry(name, stored.bytes().get(), stored.revision(), changes);
-          }
-        });
+    states.forEach((key, stored) -> {
+      String name = key.substring(prefix.length());
+      Entry<V> known = entries.get(name);
+      boolean allowOlder = known != null && known.revision <= replaceUpTo;
+      if (stored.bytes().isEmpty()) {
+        if (known != null && (allowOlder || stored.asOf() > known.revision)) {
+          removeEntry(name);
+          changes.put(name, Optional.empty());
+        }
+      } else if (known == null
+          ? stored.revision() > removed.getOrDefault(name, 0L)
+          : stored.revision() > known.revision
+              || (allowOlder && stored.revision() != known.revision)) {
+        putEntry(name, stored.bytes().get(), stored.revision(), changes);
+      }
+    });
     if (!changes.isEmpty()) {
       watchers.tell(changes);
     }
@@ -272,11 +268,10 @@ final class RemoteMap<V> implements StoredMap<V> {
       return loaded
           && (read.byKey().size() < entries.size()
               || read.byKey().entrySet().stream()
-                  .anyMatch(
-                      stored -> {
-                        Entry<V> known = entries.get(stored.getKey().substring(prefix.length()));
-                        return known == null || stored.getValue().revision() > known.revision;
-                      }));
+                  .anyMatch(stored -> {
+                    Entry<V> known = entries.get(stored.getKey().substring(prefix.length()));
+                    return known == null || stored.getValue().revision() > known.revision;
+                  }));
     }
 
     /** A state older than {@code knownAsOf} means that the backend was emptied or restored. */

@@ -26,12 +26,11 @@ record RemoteTables(
   public CompletionStage<Map<String, Value>> read(List<String> keys) {
     return requests
         .readTogether(keys)
-        .thenApply(
-            found -> {
-              Map<String, Value> values = new HashMap<>();
-              found.forEach((key, stored) -> values.put(key, value(stored)));
-              return values;
-            });
+        .thenApply(found -> {
+          Map<String, Value> values = new HashMap<>();
+          found.forEach((key, stored) -> values.put(key, value(stored)));
+          return values;
+        });
   }
 
   private static Value value(Stored stored) {

@@ -92,22 +92,20 @@ final class Requests {
       sent = CompletableFuture.failedFuture(refused);
     }
     var unused =
-        sent.whenComplete(
-            (value, failure) ->
-                world
-                    .loop()
-                    .execute(
-                        () -> {
-                          long took = world.nanoTime() - startedAt;
-                          if (failure == null) {
-                            kind.took.record(took);
-                            answer.complete(value);
-                          } else {
-                            kind.failed.increment();
-                            kind.tookToFail.record(took);
-                            answer.completeExceptionally(StoreException.of(failure));
-                          }
-                        }));
+        sent.whenComplete((value, failure) ->
+            world
+                .loop()
+                .execute(() -> {
+                  long took = world.nanoTime() - startedAt;
+                  if (failure == null) {
+                    kind.took.record(took);
+                    answer.complete(value);
+                  } else {
+                    kind.failed.increment();
+                    kind.tookToFail.record(took);
+                    answer.completeExceptionally(StoreException.of(failure));
+                  }
+                }));
     return answer;
   }
 }

@@ -56,13 +56,12 @@ public final class StoreNote {
     this.key = key;
     this.pause = new Backoff(world.chance(), Duration.ofMillis(200), Duration.ofSeconds(5));
     this.map = new RemoteMap<>(link, key, new Text(), MAX_MEMORY, /* ofHosts= */ false);
-    map.watch(
-        changes -> {
-          if (changes.containsKey(NAME)) {
-            stored = changes.get(NAME).orElse(Map.of());
-            lines = joined(stored, unwritten);
-          }
-        });
+    map.watch(changes -> {
+      if (changes.containsKey(NAME)) {
+        stored = changes.get(NAME).orElse(Map.of());
+        lines = joined(stored, unwritten);
+      }
+    });
   }
 
   public String key() {
@@ -116,17 +115,16 @@ public final class StoreNote {
     Map<String, Instant> sent = unwritten();
     var unused =
         map.change(NAME, held -> withLines(held.orElse(Map.of()), sent))
-            .whenComplete(
-                (written, failure) -> {
-                  if (failure == null) {
-                    unwritten.keySet().removeAll(sent.keySet());
-                    pause.reset();
-                    publish();
-                    write();
-                  } else {
-                    world.loop().after(pause.next(), this::write);
-                  }
-                });
+            .whenComplete((written, failure) -> {
+              if (failure == null) {
+                unwritten.keySet().removeAll(sent.keySet());
+                pause.reset();
+                publish();
+                write();
+              } else {
+                world.loop().after(pause.next(), this::write);
+              }
+            });
   }
 
   /** Empty if other daemons have written all these lines already. */
@@ -138,13 +136,12 @@ public final class StoreNote {
 
   private static Map<String, Instant> joined(Map<String, Instant> held, Map<String, Instant> more) {
     Map<String, Instant> all = new LinkedHashMap<>(held);
-    more.forEach(
-        (what, at) -> {
-          Instant before = all.get(what);
-          if (before == null ? all.size() < MAX_LINES : at.minus(SAME_EVENT).isAfter(before)) {
-            all.put(what, at);
-          }
-        });
+    more.forEach((what, at) -> {
+      Instant before = all.get(what);
+      if (before == null ? all.size() < MAX_LINES : at.minus(SAME_EVENT).isAfter(before)) {
+        all.put(what, at);
+      }
+    });
     return all;
   }
 
@@ -166,10 +163,9 @@ public final class StoreNote {
           .limit(MAX_LINES)
           .map(line -> line.split(" ", 2))
           .filter(words -> words.length == 2)
-          .forEach(
-              words ->
-                  time(words[0])
-                      .ifPresent(at -> note.put(Printable.text(words[1], MAX_TEXT, ' '), at)));
+          .forEach(words ->
+              time(words[0])
+                  .ifPresent(at -> note.put(Printable.text(words[1], MAX_TEXT, ' '), at)));
       return note;
     }
 

@@ -79,11 +79,10 @@ class CitedFilesTest {
   @Test
   void citedFilesExist() {
     List<String> missing = new ArrayList<>();
-    FILES.forEach(
-        (file, text) ->
-            matches(CITED_FILE, text)
-                .filter(cited -> basesOf(file).noneMatch(base -> exists(base, cited.group())))
-                .forEach(cited -> missing.add(where(file, text, cited))));
+    FILES.forEach((file, text) ->
+        matches(CITED_FILE, text)
+            .filter(cited -> basesOf(file).noneMatch(base -> exists(base, cited.group())))
+            .forEach(cited -> missing.add(where(file, text, cited))));
 
     assertThat(missing).as("files cited that aren't in the repository").isEmpty();
   }
@@ -91,17 +90,14 @@ class CitedFilesTest {
   @Test
   void citedSectionsExist() {
     List<String> missing = new ArrayList<>();
-    FILES.forEach(
-        (file, text) ->
-            matches(CITED_SECTIONS, LINE_BREAK.matcher(text).replaceAll(" "))
-                .forEach(
-                    cited -> {
-                      Path document = ROOT.resolve(cited.group(1));
-                      matches(QUOTED, cited.group(2))
-                          .filter(title -> !hasSection(document, title.group(1)))
-                          .forEach(
-                              title -> missing.add(ROOT.relativize(file) + ": " + cited.group()));
-                    }));
+    FILES.forEach((file, text) ->
+        matches(CITED_SECTIONS, LINE_BREAK.matcher(text).replaceAll(" "))
+            .forEach(cited -> {
+              Path document = ROOT.resolve(cited.group(1));
+              matches(QUOTED, cited.group(2))
+                  .filter(title -> !hasSection(document, title.group(1)))
+                  .forEach(title -> missing.add(ROOT.relativize(file) + ": " + cited.group()));
+            }));
 
     assertThat(missing).as("sections cited that aren't in the document").isEmpty();
   }
@@ -109,15 +105,14 @@ class CitedFilesTest {
   @Test
   void linksInDocumentsWork() {
     List<String> broken = new ArrayList<>();
-    FILES.forEach(
-        (file, text) -> {
-          if (file.toString().endsWith(".md")) {
-            matches(LINK, CODE.matcher(text).replaceAll(""))
-                .map(link -> link.group(1))
-                .filter(link -> !link.matches("https?://.*") && !works(file, link))
-                .forEach(link -> broken.add(ROOT.relativize(file) + ": " + link));
-          }
-        });
+    FILES.forEach((file, text) -> {
+      if (file.toString().endsWith(".md")) {
+        matches(LINK, CODE.matcher(text).replaceAll(""))
+            .map(link -> link.group(1))
+            .filter(link -> !link.matches("https?://.*") && !works(file, link))
+            .forEach(link -> broken.add(ROOT.relativize(file) + ": " + link));
+      }
+    });
 
     assertThat(broken).as("links to files or headings that don't exist").isEmpty();
   }
@@ -147,19 +142,18 @@ class CitedFilesTest {
     Set<String> used = new HashSet<>();
     matches(HEADING, CODE_BLOCK.matcher(text).replaceAll(""))
         .map(heading -> heading.group(1))
-        .forEach(
-            heading -> {
-              String anchor =
-                  heading
-                      .toLowerCase(Locale.ROOT)
-                      .replaceAll("[^\\p{L}\\p{N}\\s_-]", "")
-                      .replace(' ', '-');
-              String unique = anchor;
-              for (int i = 1; !used.add(unique); i++) {
-                unique = anchor + "-" + i;
-              }
-              anchors.put(heading, unique);
-            });
+        .forEach(heading -> {
+          String anchor =
+              heading
+                  .toLowerCase(Locale.ROOT)
+                  .replaceAll("[^\\p{L}\\p{N}\\s_-]", "")
+                  .replace(' ', '-');
+          String unique = anchor;
+          for (int i = 1; !used.add(unique); i++) {
+            unique = anchor + "-" + i;
+          }
+          anchors.put(heading, unique);
+        });
     return anchors;
   }
 

@@ -21,9 +21,8 @@ class CheckpointTest {
 
   private static JobTable table(Map<String, Long> timestamps) {
     JobList.Builder list = JobList.newBuilder();
-    timestamps.forEach(
-        (name, at) ->
-            list.addJobs(Job.newBuilder().setName(name).setTimestamp(at).setRemoved(true)));
+    timestamps.forEach((name, at) ->
+        list.addJobs(Job.newBuilder().setName(name).setTimestamp(at).setRemoved(true)));
     return JobCodec.INSTANCE.decode(list.build().toByteArray());
   }
 

@@ -368,12 +368,11 @@ class HealthFromMeshTest {
 
     for (Change change :
         List.of(new Change.ForgetUnhealthy(true), new Change.Forget(others, true))) {
-      alone.loop.enter(
-          () ->
-              alone
-                  .member
-                  .change(change, "", List.of(), "test")
-                  .thenAccept(it -> refusals.add(it.why())));
+      alone.loop.enter(() ->
+          alone
+              .member
+              .change(change, "", List.of(), "test")
+              .thenAccept(it -> refusals.add(it.why())));
       runFor(1);
     }
 

@@ -93,14 +93,13 @@ public abstract class LeaderLockContract {
         Supplier<CompletionStage<T>> request, int attempts) {
       return request
           .get()
-          .exceptionallyCompose(
-              failure -> {
-                if (attempts == 1 || !Failures.hasCause(failure, TimeoutException.class)) {
-                  return CompletableFuture.failedFuture(failure);
-                }
-                Repeats.report("the store didn't answer within 2 s");
-                return untilAnswered(request, attempts - 1);
-              });
+          .exceptionallyCompose(failure -> {
+            if (attempts == 1 || !Failures.hasCause(failure, TimeoutException.class)) {
+              return CompletableFuture.failedFuture(failure);
+            }
+            Repeats.report("the store didn't answer within 2 s");
+            return untilAnswered(request, attempts - 1);
+          });
     }
 
     public CompletableFuture<Void> acquire() {
@@ -185,14 +184,13 @@ public abstract class LeaderLockContract {
     one.acquire().get(30, TimeUnit.SECONDS);
     CompletableFuture<Void> waiting = two.acquire();
     CountDownLatch standing = new CountDownLatch(1);
-    one.loop.execute(
-        () -> {
-          try {
-            standing.await();
-          } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    one.loop.execute(() -> {
+      try {
+        standing.await();
+      } catch (InterruptedException ended) {
+        Thread.currentThread().interrupt();
+      }
+    });
     waiting.get(60, TimeUnit.SECONDS);
     assertThat(one.lock.heldUntil() - System.nanoTime())
         .as("certain only up to a moment that had passed when the other got it")

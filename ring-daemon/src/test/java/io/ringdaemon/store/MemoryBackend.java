@@ -158,11 +158,8 @@ public final class MemoryBackend implements Backend {
 
   @Override
   public CompletionStage<Map<String, Stored>> readTogether(List<String> keys) {
-    return answer(
-        () ->
-            keys.stream()
-                .filter(values::containsKey)
-                .collect(Collectors.toMap(key -> key, this::now)));
+    return answer(() ->
+        keys.stream().filter(values::containsKey).collect(Collectors.toMap(key -> key, this::now)));
   }
 
   @Override
@@ -176,31 +173,29 @@ public final class MemoryBackend implements Backend {
       return CompletableFuture.failedFuture(
           new StoreException(refusal, "writing is not permitted"));
     }
-    return answer(
-        () -> {
-          Stored held = now(key);
-          if (held.revision() != expected) {
-            return new WriteResult(false, held);
-          }
-          writes++;
-          revision++;
-          Stored written = Stored.value(value, revision, revision);
-          values.put(key, written);
-          tell(key, written);
-          return new WriteResult(true, written);
-        });
+    return answer(() -> {
+      Stored held = now(key);
+      if (held.revision() != expected) {
+        return new WriteResult(false, held);
+      }
+      writes++;
+      revision++;
+      Stored written = Stored.value(value, revision, revision);
+      values.put(key, written);
+      tell(key, written);
+      return new WriteResult(true, written);
+    });
   }
 
   @Override
   public CompletionStage<Stored> delete(String key) {
-    return answer(
-        () -> {
-          revision++;
-          values.remove(key);
-          Stored gone = Stored.absent(revision);
-          tell(key, gone);
-          return gone;
-        });
+    return answer(() -> {
+      revision++;
+      values.remove(key);
+      Stored gone = Stored.absent(revision);
+      tell(key, gone);
+      return gone;
+    });
   }
 
   @Override
@@ -210,22 +205,20 @@ public final class MemoryBackend implements Backend {
 
   @Override
   public CompletionStage<Long> stamp(String prefix) {
-    return answer(
-        () ->
-            values.entrySet().stream()
-                .filter(it -> it.getKey().startsWith(prefix))
-                .mapToLong(it -> Hashes.mixed(it.getValue().revision()))
-                .sum());
+    return answer(() ->
+        values.entrySet().stream()
+            .filter(it -> it.getKey().startsWith(prefix))
+            .mapToLong(it -> Hashes.mixed(it.getValue().revision()))
+            .sum());
   }
 
   @Override
   public CompletionStage<Contents> readAll(String prefix) {
-    return answer(
-        () -> {
-          Map<String, Stored> found = new HashMap<>(values);
-          found.keySet().removeIf(key -> !key.startsWith(prefix));
-          return new Contents(found, true, revision);
-        });
+    return answer(() -> {
+      Map<String, Stored> found = new HashMap<>(values);
+      found.keySet().removeIf(key -> !key.startsWith(prefix));
+      return new Contents(found, true, revision);
+    });
   }
 
   @Override
@@ -237,12 +230,11 @@ public final class MemoryBackend implements Backend {
             (key, now) -> follower.changed(new Contents(Map.of(key, now), false, now.asOf())),
             follower);
     watches.add(watching);
-    values.forEach(
-        (key, now) -> {
-          if (!deaf && watching.covers(key) && now.revision() > asOf) {
-            time.after(WAY, () -> watching.changed.accept(key, now));
-          }
-        });
+    values.forEach((key, now) -> {
+      if (!deaf && watching.covers(key) && now.revision() > asOf) {
+        time.after(WAY, () -> watching.changed.accept(key, now));
+      }
+    });
     return () -> watches.remove(watching);
   }
 

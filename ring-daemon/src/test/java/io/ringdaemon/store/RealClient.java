@@ -84,14 +84,13 @@ public final class RealClient implements KvStoreContract.Client, AutoCloseable {
   public void standStill() {
     CountDownLatch latch = new CountDownLatch(1);
     standing = latch;
-    loop.execute(
-        () -> {
-          try {
-            latch.await();
-          } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    loop.execute(() -> {
+      try {
+        latch.await();
+      } catch (InterruptedException ended) {
+        Thread.currentThread().interrupt();
+      }
+    });
   }
 
   @Override

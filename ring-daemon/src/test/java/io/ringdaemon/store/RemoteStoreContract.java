@@ -51,12 +51,9 @@ public abstract class RemoteStoreContract extends KvStoreContract {
       on(
           client,
           () ->
-              map.watch(
-                  changes ->
-                      changes.forEach(
-                          (key, value) ->
-                              value.ifPresentOrElse(
-                                  it -> told.put(key, it), () -> told.remove(key)))));
+              map.watch(changes ->
+                  changes.forEach((key, value) ->
+                      value.ifPresentOrElse(it -> told.put(key, it), () -> told.remove(key)))));
     }
 
     CompletableFuture<Optional<Integer>> add(String name, int number) {

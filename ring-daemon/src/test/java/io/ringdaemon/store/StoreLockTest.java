@@ -76,11 +76,10 @@ class StoreLockTest {
   void itIsHeldFromTheQuestionOnHoweverLateTheAnswerIsRead() {
     long sentAt = time.nanoTime();
     CompletableFuture<CompletionStage<Void>> held = new CompletableFuture<>();
-    node.execute(
-        () -> {
-          held.complete(lock.acquire(() -> {}));
-          node.freeze(Duration.ofSeconds(3));
-        });
+    node.execute(() -> {
+      held.complete(lock.acquire(() -> {}));
+      node.freeze(Duration.ofSeconds(3));
+    });
     time.runFor(Duration.ofMillis(3_100));
     assertThat(held.join().toCompletableFuture()).isCompleted();
     assertThat(lock.heldUntil() - sentAt).isEqualTo(Duration.ofMillis(4_500).toNanos());

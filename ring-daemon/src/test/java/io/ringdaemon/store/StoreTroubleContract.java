@@ -96,18 +96,17 @@ public abstract class StoreTroubleContract {
   }
 
   protected static CompletableFuture<RingDesc> put(RealClient client, String id) {
-    return client.on(
-        () ->
-            client
-                .store()
-                .cas(
-                    KEY,
-                    ring ->
-                        ring.with(
-                            InstanceDesc.of(id, id + ":80", "")
-                                .withState(InstanceState.ACTIVE)
-                                .withTimestamp(ring.timestampFor(id, client.world().now()), 1)))
-                .toCompletableFuture());
+    return client.on(() ->
+        client
+            .store()
+            .cas(
+                KEY,
+                ring ->
+                    ring.with(
+                        InstanceDesc.of(id, id + ":80", "")
+                            .withState(InstanceState.ACTIVE)
+                            .withTimestamp(ring.timestampFor(id, client.world().now()), 1)))
+            .toCompletableFuture());
   }
 
   protected static boolean sees(RealClient client, String id) {

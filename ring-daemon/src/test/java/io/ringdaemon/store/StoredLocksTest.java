@@ -150,25 +150,23 @@ class StoredLocksTest {
               "0",
               Instant.EPOCH,
               List.of());
-      loop.enter(
-          () -> {
-            var store =
-                new RemoteKvStore(
-                    loop.world(), line, RemoteKvStore.Settings.DEFAULTS, Metrics.noop());
-            keeper =
-                new LockKeeper(
-                    new LockContext(
-                        loop.world(),
-                        new TableStore.Values(store, store),
-                        KEY,
-                        new NodeLife(name, 1),
-                        1 << 20,
-                        new NoDisk<>(LockTable.EMPTY),
-                        SavedLocks.NONE,
-                        Optional.empty()),
-                    () -> nobody,
-                    Optional::empty);
-          });
+      loop.enter(() -> {
+        var store =
+            new RemoteKvStore(loop.world(), line, RemoteKvStore.Settings.DEFAULTS, Metrics.noop());
+        keeper =
+            new LockKeeper(
+                new LockContext(
+                    loop.world(),
+                    new TableStore.Values(store, store),
+                    KEY,
+                    new NodeLife(name, 1),
+                    1 << 20,
+                    new NoDisk<>(LockTable.EMPTY),
+                    SavedLocks.NONE,
+                    Optional.empty()),
+                () -> nobody,
+                Optional::empty);
+      });
     }
 
     private CompletableFuture<Result<LockResult>> change(Operation.Verb verb) {
@@ -211,12 +209,11 @@ class StoredLocksTest {
       if (!cut) {
         question
             .get()
-            .thenAccept(
-                found -> {
-                  if (!cut) {
-                    answer.complete(found);
-                  }
-                });
+            .thenAccept(found -> {
+              if (!cut) {
+                answer.complete(found);
+              }
+            });
       }
       return answer;
     }

@@ -54,10 +54,8 @@ class AdoptedSettingsTest {
 
   private static List<List<String>> owners(SimHost host) {
     return IntStream.range(0, 50)
-        .mapToObj(
-            i ->
-                host.get("/api/v1/rings/default/owners?op=live&key=user-" + i)
-                    .findValuesAsString("id"))
+        .mapToObj(i ->
+            host.get("/api/v1/rings/default/owners?op=live&key=user-" + i).findValuesAsString("id"))
         .toList();
   }
 

@@ -85,10 +85,8 @@ class ChatRatesTest {
     assertAllHaveArrived(JOBS);
     assertAtMost(1, ofSeconds(url.equals(DISCORD) ? 2 : 1));
     assertThat(requests)
-        .allMatch(
-            it ->
-                JsonMapper.shared().readTree(it.body).path("content").asString("").length()
-                    <= 2_000);
+        .allMatch(it ->
+            JsonMapper.shared().readTree(it.body).path("content").asString("").length() <= 2_000);
   }
 
   @Test

@@ -142,11 +142,10 @@ record Day(String title, Consumer<Workload> script) {
             .toList();
     cluster.time.runUntil(ofMinutes(1), () -> answers.stream().allMatch(CompletableFuture::isDone));
     return hosts.stream()
-        .filter(
-            it ->
-                WholeCluster.json(answers.get(hosts.indexOf(it)).join())
-                    .path("drained")
-                    .asBoolean(false))
+        .filter(it ->
+            WholeCluster.json(answers.get(hosts.indexOf(it)).join())
+                .path("drained")
+                .asBoolean(false))
         .toList();
   }
 
@@ -215,9 +214,8 @@ record Day(String title, Consumer<Workload> script) {
 
   private static void loadAll(Workload work) {
     WholeCluster cluster = work.cluster;
-    cluster.hosts.forEach(
-        host ->
-            cluster.time.after(cluster.between(0, 1_000), () -> load(work, host, ofMinutes(10))));
+    cluster.hosts.forEach(host ->
+        cluster.time.after(cluster.between(0, 1_000), () -> load(work, host, ofMinutes(10))));
     cluster.runFor(ofMinutes(10));
   }
 

@@ -23,17 +23,17 @@ public record Layout(String name, int hosts, int voters, int patience) {
   /** The defaults, with the features that the workload uses, and a webhook for problems. */
   String yaml(int number) {
     return """
-        node_name: host-%d
-        data_dir: /var/lib/ring-daemon
-        memberlist: {bind_addr: %s, cluster_label: whole, allow_insecure: true, join_members: %s}
-        pools: {workers_may_create: true}
-        locks: {enabled: true}
-        rings:
-          default:
-            leader_election: {voters: %s, patience: %d}
-        on_problem:
-          - webhook: http://192.0.2.99/chat
-        """
+    node_name: host-%d
+    data_dir: /var/lib/ring-daemon
+    memberlist: {bind_addr: %s, cluster_label: whole, allow_insecure: true, join_members: %s}
+    pools: {workers_may_create: true}
+    locks: {enabled: true}
+    rings:
+      default:
+        leader_election: {voters: %s, patience: %d}
+    on_problem:
+      - webhook: http://192.0.2.99/chat
+    """
         .formatted(number, ip(number), hosts == 1 ? List.of() : ips(hosts), ips(voters), patience);
   }
 

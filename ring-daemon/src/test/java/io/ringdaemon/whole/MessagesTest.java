@@ -27,12 +27,11 @@ class MessagesTest {
 
   private List<String> chat() {
     return cluster.messages.stream()
-        .map(
-            it ->
-                (it.path("code").asString()
-                    + " "
-                    + it.path("reason").asString("start")
-                    + (it.has("missed") ? " missed" : "")))
+        .map(it ->
+            (it.path("code").asString()
+                + " "
+                + it.path("reason").asString("start")
+                + (it.has("missed") ? " missed" : "")))
         .toList();
   }
 

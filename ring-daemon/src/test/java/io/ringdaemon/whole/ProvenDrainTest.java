@@ -80,13 +80,12 @@ class ProvenDrainTest {
 
     assertThat(awaitGivingUp()).contains("The service scheduler doesn't work on ", standby.name);
     Duration back =
-        timeOf(
-            () ->
-                cluster.until(
-                    "the service is back",
-                    () ->
-                        work.ledger.holdersOf(ServiceModel.WORK).stream()
-                            .anyMatch(it -> it.host == good)));
+        timeOf(() ->
+            cluster.until(
+                "the service is back",
+                () ->
+                    work.ledger.holdersOf(ServiceModel.WORK).stream()
+                        .anyMatch(it -> it.host == good)));
     assertThat(back).isLessThan(ofSeconds(5));
     cluster.runFor(ofMinutes(2));
     assertThat(cluster.messages)
@@ -148,9 +147,8 @@ class ProvenDrainTest {
       standby.stopPrograms();
     }
     Duration waited =
-        timeOf(
-            () ->
-                cluster.until("its end", () -> renewArchiveAndLook().path("remaining").isEmpty()));
+        timeOf(() ->
+            cluster.until("its end", () -> renewArchiveAndLook().path("remaining").isEmpty()));
     assertThat(waited).isBetween(ofSeconds(12), ofSeconds(22));
     awaitGivingUp();
     cluster.until("all work is back", () -> work.ledger.resting(Duration.ZERO).isEmpty());

@@ -54,10 +54,8 @@ class SavedPartitionsTest {
     return host.get(ORDERS)
         .required("partitions")
         .valueStream()
-        .map(
-            it ->
-                it.required("state").asString()
-                    + (it.required("locked").asBoolean() ? " locked" : ""))
+        .map(it ->
+            it.required("state").asString() + (it.required("locked").asBoolean() ? " locked" : ""))
         .toList();
   }
 
@@ -97,13 +95,10 @@ class SavedPartitionsTest {
             .withTimestamp(cluster.time.now().getEpochSecond(), 0);
     RingStore store = Insides.ring(one.daemon().orElseThrow(), "default").orElseThrow().store();
     one.loop()
-        .execute(
-            () -> {
-              var unused =
-                  store
-                      .store()
-                      .cas(RingValue.INSTANCES.key(store.key()), ring -> ring.with(foreign));
-            });
+        .execute(() -> {
+          var unused =
+              store.store().cas(RingValue.INSTANCES.key(store.key()), ring -> ring.with(foreign));
+        });
     cluster.runFor(ofSeconds(5));
     cluster.hosts.forEach(SimHost::powerOff);
     start(one);

@@ -58,13 +58,12 @@ final class SimMachine implements Machine {
     this.files = host.disk.files();
     threads
         .each("main")
-        .execute(
-            () -> {
-              daemon = Optional.of(Insides.start(config, bootstrap, this::countingIn));
-              Optional<DaemonConfig> next = daemon.orElseThrow().awaitStop();
-              end(cluster.network::crash);
-              next.ifPresent(it -> host.start(it, false));
-            });
+        .execute(() -> {
+          daemon = Optional.of(Insides.start(config, bootstrap, this::countingIn));
+          Optional<DaemonConfig> next = daemon.orElseThrow().awaitStop();
+          end(cluster.network::crash);
+          next.ifPresent(it -> host.start(it, false));
+        });
   }
 
   private Machine countingIn(Metrics own) {
@@ -111,22 +110,19 @@ final class SimMachine implements Machine {
     requests.removeIf(CompletableFuture::isDone);
     requests.add(answer);
     HttpHandler handler = routes.orElseThrow();
-    threads.node.execute(
-        () -> {
-          CompletableFuture<Response> work = handler.handle(request).toCompletableFuture();
-          var unused = answer.thenRun(() -> work.cancel(false));
-          var unusedToo =
-              work.thenAccept(
-                  response ->
-                      threads.node.execute(
-                          () -> {
-                            TextResponse text = TextResponse.of(response);
-                            // The age of a shared answer depends on the garbage collector.
-                            String body = text.body().replaceAll("\"lastHeartbeatAt\":[^,]*", "");
-                            cluster.record(request.path() + text.status() + body);
-                            cluster.time.after(SimHost.LOOPBACK, () -> answer.complete(text));
-                          }));
-        });
+    threads.node.execute(() -> {
+      CompletableFuture<Response> work = handler.handle(request).toCompletableFuture();
+      var unused = answer.thenRun(() -> work.cancel(false));
+      var unusedToo =
+          work.thenAccept(response ->
+              threads.node.execute(() -> {
+                TextResponse text = TextResponse.of(response);
+                // The age of a shared answer depends on the garbage collector.
+                String body = text.body().replaceAll("\"lastHeartbeatAt\":[^,]*", "");
+                cluster.record(request.path() + text.status() + body);
+                cluster.time.after(SimHost.LOOPBACK, () -> answer.complete(text));
+              }));
+    });
   }
 
   @Override

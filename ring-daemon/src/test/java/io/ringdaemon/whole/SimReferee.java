@@ -164,13 +164,11 @@ final class SimReferee {
             cluster.messages.stream()
                 .skip(messagesBefore)
                 .filter(it -> it.path("event").asString().equals("problem_start"))
-                .filter(
-                    it ->
-                        it.findParents("code").stream()
-                            .anyMatch(
-                                one ->
-                                    one.path("code").asString().equals(code)
-                                        && one.path("subject").asString().equals(subject)))
+                .filter(it ->
+                    it.findParents("code").stream()
+                        .anyMatch(one ->
+                            one.path("code").asString().equals(code)
+                                && one.path("subject").asString().equals(subject)))
                 .toList();
     cluster.until("a message says %s of %s".formatted(code, subject), () -> !found.get().isEmpty());
     cluster.runFor(ofSeconds(10));
@@ -183,23 +181,20 @@ final class SimReferee {
     for (SimHost host : cluster.hosts) {
       var unused =
           host.send("GET", "/api/v1/health", "", ofSeconds(1))
-              .thenAccept(
-                  answer -> {
-                    List<JsonNode> problems = SimHost.problemsIn(WholeCluster.json(answer));
-                    problems.stream()
-                        .filter(it -> !isCrashing(it) || !host.hasKeptDying())
-                        .forEach(
-                            it ->
-                                raised.put(
-                                    it.path("code").asString(),
-                                    host + ": " + it.path("what").asString()));
-                    problems.stream()
-                        .filter(it -> it.path("code").asString().equals("pool_failing"))
-                        .forEach(it -> poolWarnings.add(it.toString()));
-                    if (counts(problems) || cluster.hosts.stream().noneMatch(SimHost::runs)) {
-                      warnedAt = cluster.time.nanoTime();
-                    }
-                  });
+              .thenAccept(answer -> {
+                List<JsonNode> problems = SimHost.problemsIn(WholeCluster.json(answer));
+                problems.stream()
+                    .filter(it -> !isCrashing(it) || !host.hasKeptDying())
+                    .forEach(it ->
+                        raised.put(
+                            it.path("code").asString(), host + ": " + it.path("what").asString()));
+                problems.stream()
+                    .filter(it -> it.path("code").asString().equals("pool_failing"))
+                    .forEach(it -> poolWarnings.add(it.toString()));
+                if (counts(problems) || cluster.hosts.stream().noneMatch(SimHost::runs)) {
+                  warnedAt = cluster.time.nanoTime();
+                }
+              });
     }
     if (cluster.time.nanoTime() - warnedAt > MAX_SILENT_REST.toNanos()) {
       List<String> resting =
@@ -239,10 +234,9 @@ final class SimReferee {
     String told = String.join(" ", openAlarms.values());
     assertThat(work.ledger.resting(MAX_UNTOLD_REST))
         .as("work that rests, although these alarms don't name it: %s", told)
-        .allMatch(
-            it ->
-                told.contains("no_leader")
-                    || told.contains(it.equals(Workload.ELECTION) ? "billing" : it));
+        .allMatch(it ->
+            told.contains("no_leader")
+                || told.contains(it.equals(Workload.ELECTION) ? "billing" : it));
   }
 
   private static boolean counts(List<JsonNode> problems) {

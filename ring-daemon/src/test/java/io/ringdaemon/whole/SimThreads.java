@@ -141,11 +141,10 @@ final class SimThreads implements Threads {
         return;
       }
       Coroutine task =
-          new Coroutine(
-              () -> {
-                runFirst();
-                unfinished.remove(Coroutine.current().orElseThrow());
-              });
+          new Coroutine(() -> {
+            runFirst();
+            unfinished.remove(Coroutine.current().orElseThrow());
+          });
       unfinished.add(task);
       task.resume();
     }

@@ -41,12 +41,11 @@ record Story(List<Trouble> troubles, boolean hasVoters, long seed) {
     String[] parts = text.split("/", -1);
     List<Trouble> troubles =
         Stream.of(parts[0].split(",", -1))
-            .map(
-                word ->
-                    Stream.of(Trouble.values())
-                        .filter(it -> it.toString().equals(word))
-                        .findAny()
-                        .orElseThrow(() -> new IllegalArgumentException("no trouble " + word)))
+            .map(word ->
+                Stream.of(Trouble.values())
+                    .filter(it -> it.toString().equals(word))
+                    .findAny()
+                    .orElseThrow(() -> new IllegalArgumentException("no trouble " + word)))
             .toList();
     return new Story(troubles, parts.length > 2, Long.parseLong(parts[parts.length - 1]));
   }

@@ -266,10 +266,9 @@ final class StoryPlay {
 
   private List<String> reports() {
     return cluster.hosts.stream()
-        .flatMap(
-            host ->
-                host.problems().stream()
-                    .map(it -> "%s %s %s".formatted(host, it.path("code"), it.path("what"))))
+        .flatMap(host ->
+            host.problems().stream()
+                .map(it -> "%s %s %s".formatted(host, it.path("code"), it.path("what"))))
         .toList();
   }
 

@@ -133,11 +133,8 @@ public final class WholeCluster implements AutoCloseable {
                 .formatted(
                     what,
                     hosts.stream()
-                        .map(
-                            it ->
-                                it
-                                    + " "
-                                    + it.problems().stream().map(one -> one.path("what")).toList())
+                        .map(it ->
+                            it + " " + it.problems().stream().map(one -> one.path("what")).toList())
                         .toList()));
       }
       runFor(Duration.ofMillis(500));

@@ -99,10 +99,8 @@ public record RingStatus(
     return ring.tokenCount() > 0
         && ring.instances().stream()
             .map(Instance::desc)
-            .allMatch(
-                one ->
-                    one.tokens().size() <= 1
-                        && one.versions().containsKey(InstanceDesc.LEADER_POLICY));
+            .allMatch(one ->
+                one.tokens().size() <= 1 && one.versions().containsKey(InstanceDesc.LEADER_POLICY));
   }
 
   /** The problems without failed hooks, as released metrics count them. */

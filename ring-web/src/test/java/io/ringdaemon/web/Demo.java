@@ -116,11 +116,10 @@ public final class Demo {
   /** With a whole zone down. */
   private static List<Instance> without(List<Instance> many, String zone) {
     return many.stream()
-        .map(
-            one ->
-                one.zone().equals(zone)
-                    ? Views.instance(one.id(), InstanceState.ACTIVE, one.owned(), zone, "dead")
-                    : one)
+        .map(one ->
+            one.zone().equals(zone)
+                ? Views.instance(one.id(), InstanceState.ACTIVE, one.owned(), zone, "dead")
+                : one)
         .toList();
   }
 

@@ -89,11 +89,10 @@ public final class ExampleFeature implements Feature {
         .actions(ExampleFeature::actions);
     List<Timeline.Span> spans =
         Stream.of(Level.values())
-            .map(
-                level -> {
-                  Instant from = Views.NOW.minusSeconds(40L * level.word().length());
-                  return new Timeline.Span(level.word(), from, from.plusSeconds(30), level, "run");
-                })
+            .map(level -> {
+              Instant from = Views.NOW.minusSeconds(40L * level.word().length());
+              return new Timeline.Span(level.word(), from, from.plusSeconds(30), level, "run");
+            })
             .toList();
     var item =
         new FeaturePage.Item(

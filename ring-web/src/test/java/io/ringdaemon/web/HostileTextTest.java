@@ -75,18 +75,17 @@ final class HostileTextTest {
     service.notReady.addAll(NAMES);
     List<MessageStatus> messages =
         NAMES.stream()
-            .map(
-                name ->
-                    new MessageStatus(
-                        1,
-                        Views.NOW,
-                        false,
-                        name,
-                        name,
-                        9,
-                        List.of(name),
-                        List.of(name),
-                        () -> "updates in words"))
+            .map(name ->
+                new MessageStatus(
+                    1,
+                    Views.NOW,
+                    false,
+                    name,
+                    name,
+                    9,
+                    List.of(name),
+                    List.of(name),
+                    () -> "updates in words"))
             .toList();
     service.gossip = Optional.of(new GossipStatus(3, 0.01, 0.2, 1, NAMES.get(0), messages));
     site = new Site(service);

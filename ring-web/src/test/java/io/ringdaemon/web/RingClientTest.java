@@ -164,10 +164,8 @@ final class RingClientTest {
         service.with(expected, instances.get(0).id());
         until(() -> client.ring().version().equals(expected.version()));
         if (change % 10 == 0) {
-          until(
-              () ->
-                  owners(client.ring(), 0, Operation.LIVE)
-                      .equals(owners(expected, 0, Operation.LIVE)));
+          until(() ->
+              owners(client.ring(), 0, Operation.LIVE).equals(owners(expected, 0, Operation.LIVE)));
           for (int i = 0; i < 10_000; i++) {
             int key = random.nextInt();
             Operation operation = Operation.ALL.get(i % Operation.ALL.size());
@@ -235,11 +233,9 @@ final class RingClientTest {
   void aProblemOfTheFirstConnectionIsExplained() throws Exception {
     service.with(Views.ring("a:ACTIVE:10"), "a");
     try (RingClient client = RingClient.builder("other").daemon(serve()).connect()) {
-      until(
-          () ->
-              catchThrowable(() -> client.await(Duration.ofMillis(10)))
-                      instanceof TimeoutException e
-                  && String.valueOf(e.getMessage()).contains("there is no ring other"));
+      until(() ->
+          catchThrowable(() -> client.await(Duration.ofMillis(10))) instanceof TimeoutException e
+              && String.valueOf(e.getMessage()).contains("there is no ring other"));
       assertThatThrownBy(() -> client.owner("k")).hasMessageContaining("other");
     }
   }

@@ -94,10 +94,9 @@ public final class Site {
 
   public CompletableFuture<Response> begin(
       String method, String target, Map<String, String> headers, String body) {
-    return driver.begin(
-        () ->
-            router
-                .handle(PlainHttp.request(method, target, headers, body, "192.0.2.1"))
-                .toCompletableFuture());
+    return driver.begin(() ->
+        router
+            .handle(PlainHttp.request(method, target, headers, body, "192.0.2.1"))
+            .toCompletableFuture());
   }
 }

@@ -61,14 +61,13 @@ public final class Views {
         RingDesc.of(entries).version(),
         NOW,
         sorted.stream()
-            .map(
-                one ->
-                    new Instance(
-                        one.desc(),
-                        owned.getOrDefault(one.id(), Tokens.NONE),
-                        one.health(),
-                        one.stateSince(),
-                        one.clockOff()))
+            .map(one ->
+                new Instance(
+                    one.desc(),
+                    owned.getOrDefault(one.id(), Tokens.NONE),
+                    one.health(),
+                    one.stateSince(),
+                    one.clockOff()))
             .toList());
   }
 

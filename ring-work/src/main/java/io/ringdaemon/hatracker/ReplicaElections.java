@@ -210,14 +210,13 @@ public final class ReplicaElections implements Elections {
    */
   public void keep(ElectedReplicas saved, Consumer<Supplier<ElectedReplicas>> disk) {
     var unused =
-        ready.thenRun(
-            () -> {
-              saved.entries().stream()
-                  .collect(Collectors.groupingBy(entry -> index(entry.id())))
-                  .forEach(this::restore);
-              onChange = () -> disk.accept(snapshot());
-              onChange.run();
-            });
+        ready.thenRun(() -> {
+          saved.entries().stream()
+              .collect(Collectors.groupingBy(entry -> index(entry.id())))
+              .forEach(this::restore);
+          onChange = () -> disk.accept(snapshot());
+          onChange.run();
+        });
   }
 
   private void restore(int index, List<ElectedReplica> entries) {
@@ -246,9 +245,8 @@ public final class ReplicaElections implements Elections {
     ElectedReplicas before = values.set(index, now);
     before
         .changeTo(now, world.now())
-        .map(
-            change ->
-                tracker.update(change.entries(), world.nanoTime(), world.now().toEpochMilli()))
+        .map(change ->
+            tracker.update(change.entries(), world.nanoTime(), world.now().toEpochMilli()))
         .filter(changes -> !changes.isEmpty())
         .ifPresent(listener::changed);
     onChange.run();
@@ -563,11 +561,10 @@ public final class ReplicaElections implements Elections {
             : store.cas(
                 keys.get(round.index), value -> value.merge(newer, world.now()).merged().value());
     var unused =
-        merged.whenComplete(
-            (done, failure) -> {
-              answer.getSightingsList().forEach(this::learn);
-              round.answered(from);
-            });
+        merged.whenComplete((done, failure) -> {
+          answer.getSightingsList().forEach(this::learn);
+          round.answered(from);
+        });
   }
 
   private void learn(HaSighting seen) {

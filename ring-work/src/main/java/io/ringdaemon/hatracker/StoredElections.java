@@ -110,22 +110,21 @@ public final class StoredElections implements Elections {
   private void follow(Map<String, Optional<ReplicaDesc>> entries) {
     long now = world.now().toEpochMilli();
     List<HaTracker.Change> changes = new ArrayList<>();
-    entries.forEach(
-        (key, stored) -> {
-          if (!ClusterId.isKey(key)) {
-            malformed.increment();
-            return;
-          }
-          ReplicaDesc desc = stored.orElse(REMOVED);
-          long age = Math.max(0, now - desc.receivedAt());
-          long seen = world.nanoTime() - TimeUnit.MILLISECONDS.toNanos(age);
-          changes.addAll(
-              tracker.update(
-                  List.of(new ElectedReplica(key, withElectedAt(key, desc))),
-                  seen,
-                  world.now().toEpochMilli()));
-          tracker.seenElsewhere(key, desc.replica(), seen, desc.receivedAt());
-        });
+    entries.forEach((key, stored) -> {
+      if (!ClusterId.isKey(key)) {
+        malformed.increment();
+        return;
+      }
+      ReplicaDesc desc = stored.orElse(REMOVED);
+      long age = Math.max(0, now - desc.receivedAt());
+      long seen = world.nanoTime() - TimeUnit.MILLISECONDS.toNanos(age);
+      changes.addAll(
+          tracker.update(
+              List.of(new ElectedReplica(key, withElectedAt(key, desc))),
+              seen,
+              world.now().toEpochMilli()));
+      tracker.seenElsewhere(key, desc.replica(), seen, desc.receivedAt());
+    });
     if (!changes.isEmpty()) {
       listener.changed(changes);
     }
@@ -177,15 +176,14 @@ public final class StoredElections implements Elections {
                       ? Optional.of(elected(live(stored), replica))
                       : Optional.empty();
                 })
-            .whenComplete(
-                (desc, failure) -> {
-                  elections.add(failure == null && vacant.get() ? 1 : 0);
-                  pending.remove(key);
-                  if (added) {
-                    adding.computeIfPresent(tenant, (name, count) -> count == 1 ? null : count - 1);
-                  }
-                  decided.complete(null);
-                });
+            .whenComplete((desc, failure) -> {
+              elections.add(failure == null && vacant.get() ? 1 : 0);
+              pending.remove(key);
+              if (added) {
+                adding.computeIfPresent(tenant, (name, count) -> count == 1 ? null : count - 1);
+              }
+              decided.complete(null);
+            });
     return decided;
   }
 
@@ -236,12 +234,11 @@ public final class StoredElections implements Elections {
     if (running > 0) {
       return; // the store is slow
     }
-    store.forEach(
-        (key, desc) -> {
-          if (updated(key, desc).isPresent()) {
-            change(key, one -> updated(key, one));
-          }
-        });
+    store.forEach((key, desc) -> {
+      if (updated(key, desc).isPresent()) {
+        change(key, one -> updated(key, one));
+      }
+    });
     write();
   }
 
@@ -282,14 +279,13 @@ public final class StoredElections implements Elections {
           writes
               .remove()
               .get()
-              .whenComplete(
-                  (done, failure) -> {
-                    running--;
-                    if (failure != null) {
-                      writes.clear(); // they are found again when the store is available
-                    }
-                    write();
-                  });
+              .whenComplete((done, failure) -> {
+                running--;
+                if (failure != null) {
+                  writes.clear(); // they are found again when the store is available
+                }
+                write();
+              });
     }
     starting = false;
   }
@@ -297,20 +293,19 @@ public final class StoredElections implements Elections {
   private void cleanUp() {
     long idleSince = world.now().minus(IDLE).toEpochMilli();
     long[] memory = {0};
-    store.forEach(
-        (key, desc) -> {
-          memory[0] += new ElectedReplica(key, desc).memory();
-          if (Math.max(desc.receivedAt(), desc.deletedAt()) >= idleSince) {
-            return;
-          }
-          if (desc.deletedAt() == 0) {
-            change(
-                key,
-                one -> one.receivedAt() < idleSince ? Optional.of(deleted(one)) : Optional.empty());
-          } else {
-            writes.add(() -> store.remove(key));
-          }
-        });
+    store.forEach((key, desc) -> {
+      memory[0] += new ElectedReplica(key, desc).memory();
+      if (Math.max(desc.receivedAt(), desc.deletedAt()) >= idleSince) {
+        return;
+      }
+      if (desc.deletedAt() == 0) {
+        change(
+            key,
+            one -> one.receivedAt() < idleSince ? Optional.of(deleted(one)) : Optional.empty());
+      } else {
+        writes.add(() -> store.remove(key));
+      }
+    });
     tracker.memory(memory[0]);
     write();
   }

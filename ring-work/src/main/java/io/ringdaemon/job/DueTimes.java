@@ -91,11 +91,10 @@ final class DueTimes {
         && asking.getDue() != nextAfter(job, last, it -> it == Cause.TOO_SOON)
         && asking.getNext() - last.getNext() > Turns.grace(job.getEvery())
         && job.getSkipsList().stream()
-            .noneMatch(
-                it ->
-                    it.getCause() == Cause.TOO_SOON
-                        && it.getNext() > last.getDue()
-                        && it.getLastDue() != last.getDue());
+            .noneMatch(it ->
+                it.getCause() == Cause.TOO_SOON
+                    && it.getNext() > last.getDue()
+                    && it.getLastDue() != last.getDue());
   }
 
   /** Whether the request's due time doesn't fit the cluster's clock. */

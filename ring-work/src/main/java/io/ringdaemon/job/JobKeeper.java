@@ -631,10 +631,8 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
         state.table().entries().stream()
             .map(JobEntry::job)
             .filter(entry -> ServiceHold.isHeld(entry) && hold.left(entry, millis()) == 0)
-            .map(
-                entry ->
-                    nextVersion(
-                        state.table(), ServiceHold.jobIn(entry), floor(), state.votedEpoch()))
+            .map(entry ->
+                nextVersion(state.table(), ServiceHold.jobIn(entry), floor(), state.votedEpoch()))
             .toList();
     return new SharedTable.Outcome<>(
         "", state.table().withEntries(released), JobTable.of(released), Map.of());
@@ -649,10 +647,9 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
         running().stream()
             .map(job -> table.job(job.getName()))
             .filter(job -> isLost(job) || needsMark(job))
-            .map(
-                job ->
-                    change(job.getName(), now -> endOrMark(now.job(job.getName())))
-                        .toCompletableFuture());
+            .map(job ->
+                change(job.getName(), now -> endOrMark(now.job(job.getName())))
+                    .toCompletableFuture());
     var unused =
         CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))
             .whenComplete((done, failure) -> sweeping = false);

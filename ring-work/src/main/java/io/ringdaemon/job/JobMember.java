@@ -321,11 +321,10 @@ public final class JobMember {
       request = first.toBuilder().setWaited(first.getWaited() + sent - began).build();
       return knownAnswer(request)
           .map(CompletableFuture::completedStage)
-          .orElseGet(
-              () ->
-                  request.getVerb() == Verb.BEGIN
-                      ? begin(request, answer)
-                      : JobMember.this.send(request));
+          .orElseGet(() ->
+              request.getVerb() == Verb.BEGIN
+                  ? begin(request, answer)
+                  : JobMember.this.send(request));
     }
 
     @Override
@@ -380,14 +379,11 @@ public final class JobMember {
     long asked = millis();
     return contact
         .confirm(request.getName())
-        .thenCompose(
-            heard ->
-                answer.isDone()
-                    ? CompletableFuture.failedStage(new CancellationException())
-                    : send(
-                        request.toBuilder()
-                            .setWaited(request.getWaited() + millis() - asked)
-                            .build()));
+        .thenCompose(heard ->
+            answer.isDone()
+                ? CompletableFuture.failedStage(new CancellationException())
+                : send(
+                    request.toBuilder().setWaited(request.getWaited() + millis() - asked).build()));
   }
 
   /**

@@ -106,12 +106,11 @@ final class JobMove {
         "The jobs don't fit into one value: %s. Remove some with \"ring-daemon jobs NAME --remove\".";
     return table
         .fold(JobRoom.SHORTER_FORMS)
-        .thenApply(
-            refusal ->
-                JobRules.result(
-                    refusal.isEmpty() ? Decision.GRANTED : Decision.REFUSED,
-                    none,
-                    refusal.map(tooLarge::formatted).orElse("")));
+        .thenApply(refusal ->
+            JobRules.result(
+                refusal.isEmpty() ? Decision.GRANTED : Decision.REFUSED,
+                none,
+                refusal.map(tooLarge::formatted).orElse("")));
   }
 
   /**

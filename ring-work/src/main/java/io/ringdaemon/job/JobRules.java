@@ -169,11 +169,10 @@ public final class JobRules {
     }
     JobResult result =
         answerWithoutNewRun(job, request, now, silent)
-            .map(
-                it ->
-                    it.getDecision() == Decision.REFUSED && !request.getNow()
-                        ? Skips.refused(it, request, now, silent)
-                        : it)
+            .map(it ->
+                it.getDecision() == Decision.REFUSED && !request.getNow()
+                    ? Skips.refused(it, request, now, silent)
+                    : it)
             .map(it -> JobAccounts.noted(it, request, now, silent))
             .orElseGet(() -> begin(job, request, now));
     if (!silent) {
@@ -401,9 +400,8 @@ public final class JobRules {
             && isService(job)
             && isRunning(job)
             && job.getRunsList().stream()
-                .anyMatch(
-                    it ->
-                        it.getState() == State.LOST && now - it.getEnded() < RECOVERED.toMillis()));
+                .anyMatch(it ->
+                    it.getState() == State.LOST && now - it.getEnded() < RECOVERED.toMillis()));
   }
 
   private static boolean isOf(JobRun run, JobRun asking) {

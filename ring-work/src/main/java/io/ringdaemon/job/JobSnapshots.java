@@ -56,14 +56,13 @@ record JobSnapshots(World world, NodeLife self, JobKeeper keeper)
   @Override
   public Stream<SnapshotEntry> entries(JobTable table) {
     return table.jobs().stream()
-        .map(
-            job ->
-                SnapshotEntry.newBuilder()
-                    .setName(job.getName())
-                    .setContent(SavedJobs.of(job, world.now().toEpochMilli()).toByteString())
-                    .setSummary(SavedJobs.summary(job))
-                    .setRunning(JobRules.isCronJob(job) && JobRules.isRunning(job))
-                    .build());
+        .map(job ->
+            SnapshotEntry.newBuilder()
+                .setName(job.getName())
+                .setContent(SavedJobs.of(job, world.now().toEpochMilli()).toByteString())
+                .setSummary(SavedJobs.summary(job))
+                .setRunning(JobRules.isCronJob(job) && JobRules.isRunning(job))
+                .build());
   }
 
   @Override
@@ -72,12 +71,11 @@ record JobSnapshots(World world, NodeLife self, JobKeeper keeper)
     // Dates take room too.
     List<Job> dated =
         plan.jobs.stream()
-            .map(
-                job ->
-                    job.toBuilder()
-                        .setIndex(world.now().toEpochMilli())
-                        .setTimestamp(world.now().getEpochSecond())
-                        .build())
+            .map(job ->
+                job.toBuilder()
+                    .setIndex(world.now().toEpochMilli())
+                    .setTimestamp(world.now().getEpochSecond())
+                    .build())
             .toList();
     return new Trial<>(with(table, dated, part), plan.effects);
   }
@@ -86,21 +84,18 @@ record JobSnapshots(World world, NodeLife self, JobKeeper keeper)
   public CompletionStage<Map<String, Effect>> restore(
       SnapshotPart part, boolean replace, String actor) {
     return keeper
-        .<Map<String, Effect>>applyToAll(
-            state -> {
-              JobTable table = state.table();
-              Plan plan = plan(table, part, replace);
-              long floor = Math.max(part.getHighest(), keeper.floor());
-              List<Job> versions =
-                  plan.jobs.stream()
-                      .map(
-                          job ->
-                              stamped(
-                                  table, keeper.nextVersion(table, job, floor, state.votedEpoch())))
-                      .toList();
-              return new SharedTable.Outcome<>(
-                  plan.effects, with(table, versions, part), JobTable.of(versions), Map.of());
-            })
+        .<Map<String, Effect>>applyToAll(state -> {
+          JobTable table = state.table();
+          Plan plan = plan(table, part, replace);
+          long floor = Math.max(part.getHighest(), keeper.floor());
+          List<Job> versions =
+              plan.jobs.stream()
+                  .map(job ->
+                      stamped(table, keeper.nextVersion(table, job, floor, state.votedEpoch())))
+                  .toList();
+          return new SharedTable.Outcome<>(
+              plan.effects, with(table, versions, part), JobTable.of(versions), Map.of());
+        })
         .thenApply(SnapshotTable::done);
   }
 

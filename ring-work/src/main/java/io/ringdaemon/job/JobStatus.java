@@ -99,10 +99,9 @@ public enum JobStatus {
     return job.getSkipsList().stream()
         .filter(it -> it.getCause() == JobSkip.Cause.CONFLICT)
         .filter(it -> it.getEvery() != job.getEvery() || !it.getApplication().isEmpty())
-        .filter(
-            it ->
-                isRecent(it.getLast(), it.getEvery(), now)
-                    || now <= it.getNext() + Turns.grace(it.getEvery()))
+        .filter(it ->
+            isRecent(it.getLast(), it.getEvery(), now)
+                || now <= it.getNext() + Turns.grace(it.getEvery()))
         .findFirst();
   }
 

@@ -45,11 +45,8 @@ public final class JobTable extends EntryMap<JobEntry, JobTable> {
   JobTable withJobs(List<Job> jobs) {
     return withEntries(
         jobs.stream()
-            .map(
-                job ->
-                    entry(job.getName())
-                        .map(it -> ServiceHold.entryAfter(it.job(), job))
-                        .orElse(job))
+            .map(job ->
+                entry(job.getName()).map(it -> ServiceHold.entryAfter(it.job(), job)).orElse(job))
             .toList());
   }
 

@@ -31,10 +31,9 @@ final class PeriodChanges {
         && job.getEvery() != request.getEvery()
         && !asking.getApplication().isEmpty()
         && DueTimes.lastTurn(job)
-            .filter(
-                last ->
-                    last.getApplication().equals(asking.getApplication())
-                        && !Turns.asksAgain(last, asking))
+            .filter(last ->
+                last.getApplication().equals(asking.getApplication())
+                    && !Turns.asksAgain(last, asking))
             .isPresent();
   }
 

@@ -95,13 +95,12 @@ final class Skips {
                           : "one with --every=" + Turns.text(job.getEvery()))));
     }
     return Turns.otherApplication(job, request)
-        .map(
-            other ->
-                of(
-                        Cause.CONFLICT,
-                        "The application %s didn't run the job, because %s has one with the same name. Give each job its own name, unless the application is being renamed."
-                            .formatted(asking, other))
-                    .setApplication(asking));
+        .map(other ->
+            of(
+                    Cause.CONFLICT,
+                    "The application %s didn't run the job, because %s has one with the same name. Give each job its own name, unless the application is being renamed."
+                        .formatted(asking, other))
+                .setApplication(asking));
   }
 
   /** Why it is a skip that the last run began less than a turn ago; empty if it is none. */

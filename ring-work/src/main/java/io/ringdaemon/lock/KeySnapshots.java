@@ -92,12 +92,11 @@ record KeySnapshots(LockContext context, LockKeeper keeper) implements SnapshotT
       SnapshotPart part, boolean replace, String actor) {
     return keeper
         .<Plan>edit(
-            SharedTable.Rule.atMostOnce(
-                state -> {
-                  Plan plan =
-                      plan(state.table(), part, replace, keeper.nextIndexAbove(part.getHighest()));
-                  return new SharedTable.Outcome<>(plan, plan.table, plan.changes, Map.of());
-                }),
+            SharedTable.Rule.atMostOnce(state -> {
+              Plan plan =
+                  plan(state.table(), part, replace, keeper.nextIndexAbove(part.getHighest()));
+              return new SharedTable.Outcome<>(plan, plan.table, plan.changes, Map.of());
+            }),
             Plan::changes)
         .thenApply(result -> SnapshotTable.done(result).effects);
   }

@@ -57,11 +57,10 @@ final class LockAttempts extends Attempts<Result<LockResult>> {
         !(command instanceof LockCommand.Transaction transaction) || transaction.writes();
     return run()
         .thenApply(last -> writes && isRefused(last) ? firstUnknown().orElse(last) : last)
-        .thenCompose(
-            last ->
-                last.answer()
-                    .map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> CompletableFuture.failedFuture(last.failure().orElseThrow())));
+        .thenCompose(last ->
+            last.answer()
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> CompletableFuture.failedFuture(last.failure().orElseThrow())));
   }
 
   @Override

@@ -89,13 +89,12 @@ public final class LockCommandCodec extends CommandCodec<LockCommand, LockResult
     io.ringdaemon.proto.LockResult.Builder proto = into.getLockBuilder();
     result
         .failures()
-        .forEach(
-            failure ->
-                proto.addFailures(
-                    LockFailure.newBuilder()
-                        .setOperation(failure.operation())
-                        .setInvalid(failure.invalid())
-                        .setText(failure.text())));
+        .forEach(failure ->
+            proto.addFailures(
+                LockFailure.newBuilder()
+                    .setOperation(failure.operation())
+                    .setInvalid(failure.invalid())
+                    .setText(failure.text())));
     for (LockEntry entry : result.results()) {
       proto.addResults(
           result.isEntry(entry)
@@ -111,18 +110,16 @@ public final class LockCommandCodec extends CommandCodec<LockCommand, LockResult
     LockTable entries = LockTableCodec.fromProto(proto.getEntries());
     return new LockResult(
         proto.getFailuresList().stream()
-            .map(
-                item ->
-                    new LockResult.Failure(item.getOperation(), item.getInvalid(), item.getText()))
+            .map(item ->
+                new LockResult.Failure(item.getOperation(), item.getInvalid(), item.getText()))
             .toList(),
         proto.getResultsList().stream()
-            .map(
-                result ->
-                    result.getContentCase() == ContentCase.CONTENT_NOT_SET
-                        ? entries
-                            .entry(result.getId())
-                            .orElseThrow(() -> new MalformedValueException("no such result"))
-                        : LockTableCodec.fromProto(result))
+            .map(result ->
+                result.getContentCase() == ContentCase.CONTENT_NOT_SET
+                    ? entries
+                        .entry(result.getId())
+                        .orElseThrow(() -> new MalformedValueException("no such result"))
+                    : LockTableCodec.fromProto(result))
             .toList(),
         entries,
         proto.getRepeated());

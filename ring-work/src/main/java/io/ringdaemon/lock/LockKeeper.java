@@ -357,30 +357,28 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     return strong
         .orElseThrow()
         .apply(rule)
-        .thenCompose(
-            result ->
-                publisher
-                    .orElseThrow()
-                    .publish(result.effect().map(changes).orElse(LockTable.EMPTY))
-                    .thenApply(merged -> result));
+        .thenCompose(result ->
+            publisher
+                .orElseThrow()
+                .publish(result.effect().map(changes).orElse(LockTable.EMPTY))
+                .thenApply(merged -> result));
   }
 
   /** The locks may become strong while a rule waits, and would then lack its change. */
   private <R> CompletionStage<Result<R>> applyIfStillAdvisory(SharedTable.Rule<LockTable, R> rule) {
     return shared
-        .<Result<R>>apply(
-            state -> {
-              if (mode() != Mode.ADVISORY) {
-                return SharedTable.Outcome.unchanged(
-                    Result.refused("", CommandProtocol.NO_LEADER), state);
-              }
-              var outcome = rule.apply(state);
-              return new SharedTable.Outcome<>(
-                  Result.done("", outcome.result()),
-                  outcome.table(),
-                  outcome.changes(),
-                  outcome.transactions());
-            })
+        .<Result<R>>apply(state -> {
+          if (mode() != Mode.ADVISORY) {
+            return SharedTable.Outcome.unchanged(
+                Result.refused("", CommandProtocol.NO_LEADER), state);
+          }
+          var outcome = rule.apply(state);
+          return new SharedTable.Outcome<>(
+              Result.done("", outcome.result()),
+              outcome.table(),
+              outcome.changes(),
+              outcome.transactions());
+        })
         .thenApply(done -> done.effect().orElseGet(() -> Result.refused("", done.why())));
   }
 
@@ -565,9 +563,8 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     List<Instance> instances = ring.get().instances();
     List<Instance> silent = // a node that is cut off suspects the others first
         instances.stream()
-            .filter(
-                instance ->
-                    instance.health().down() || instance.health().reason().equals(SUSPECTED))
+            .filter(instance ->
+                instance.health().down() || instance.health().reason().equals(SUSPECTED))
             .toList();
     long lost = silent.stream().filter(instance -> !dead.contains(instance.id())).count();
     cutOff = lost > instances.size() - silent.size();

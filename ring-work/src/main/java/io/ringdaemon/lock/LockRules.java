@@ -67,11 +67,10 @@ public final class LockRules {
   static boolean mayUseReserve(LockCommand command) {
     return !(command instanceof LockCommand.Transaction transaction)
         || transaction.operations().stream()
-            .allMatch(
-                it ->
-                    it.verb().reads()
-                        || ((it.verb() == Operation.Verb.LOCK || it.verb() == Operation.Verb.UNLOCK)
-                            && it.value().size() <= MAX_LOCK_VALUE));
+            .allMatch(it ->
+                it.verb().reads()
+                    || ((it.verb() == Operation.Verb.LOCK || it.verb() == Operation.Verb.UNLOCK)
+                        && it.value().size() <= MAX_LOCK_VALUE));
   }
 
   /** The table after a command, and the command's result. */

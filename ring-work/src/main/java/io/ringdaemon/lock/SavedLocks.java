@@ -41,11 +41,10 @@ public record SavedLocks(LockTable table, CopyAge age) {
     }
     List<String> ended =
         table.sessions().stream()
-            .filter(
-                one ->
-                    one.content() instanceof Session session
-                        && session.tied()
-                        && session.node().equals(node))
+            .filter(one ->
+                one.content() instanceof Session session
+                    && session.tied()
+                    && session.node().equals(node))
             .map(LockEntry::name)
             .toList();
     // With this index, whatever happened to their keys since then wins.

@@ -85,12 +85,11 @@ final class StrongRules {
   static LockTable unpublished(LockTable table, LockTable gossiped) {
     return LockTable.of(
         table.entries().stream()
-            .filter(
-                entry ->
-                    gossiped
-                        .entry(entry.id())
-                        .map(seen -> seen.index() < entry.index())
-                        .orElse(!entry.isTombstone()))
+            .filter(entry ->
+                gossiped
+                    .entry(entry.id())
+                    .map(seen -> seen.index() < entry.index())
+                    .orElse(!entry.isTombstone()))
             .toList());
   }
 }

@@ -71,10 +71,8 @@ final class ElectionPolicy implements Policy {
     if (lead == null) {
       Optional<PoolWorker> next =
           now.workers().stream()
-              .filter(
-                  it ->
-                      it.getId().equals(now.nextWorkers().get(PoolKind.LEAD))
-                          && Pool.canTakeItems(it))
+              .filter(it ->
+                  it.getId().equals(now.nextWorkers().get(PoolKind.LEAD)) && Pool.canTakeItems(it))
               .findFirst()
               .or(() -> Succession.next(now.room().before().name(), now.workers()));
       return new Moves(
@@ -100,12 +98,11 @@ final class ElectionPolicy implements Policy {
   public Optional<PoolResult> refusalOfRemoval(String name, Collection<PoolWorker> candidates) {
     return candidates.stream()
         .findFirst()
-        .map(
-            it ->
-                Decisions.of(
-                    PoolResult.Decision.REFUSED,
-                    "The election %s still has candidates, such as %s on %s. Stop them first. One that has crashed is gone when its lease ends."
-                        .formatted(name, it.getId(), it.getNode())));
+        .map(it ->
+            Decisions.of(
+                PoolResult.Decision.REFUSED,
+                "The election %s still has candidates, such as %s on %s. Stop them first. One that has crashed is gone when its lease ends."
+                    .formatted(name, it.getId(), it.getNode())));
   }
 
   /** The candidate's daemon must see the lead in each answer, for its {@link LocalLeads}. */

@@ -36,13 +36,12 @@ final class HighestEpochs {
     highest.keySet().retainAll(Set.copyOf(pool.known().all()));
     Map<String, Long> outdated = new HashMap<>();
     pool.grants()
-        .forEach(
-            (item, grant) -> {
-              long epoch = highest.merge(item, grant.epoch(), Math::max);
-              if (grant.epoch() < epoch && !grant.recalled()) {
-                outdated.put(item, epoch);
-              }
-            });
+        .forEach((item, grant) -> {
+          long epoch = highest.merge(item, grant.epoch(), Math::max);
+          if (grant.epoch() < epoch && !grant.recalled()) {
+            outdated.put(item, epoch);
+          }
+        });
     return new Seen(pool, highest, outdated);
   }
 

@@ -122,11 +122,10 @@ final class HostCrashes {
   /** Does nothing if the host has had another crash meanwhile. */
   void forget(PoolHost host) {
     if (hosts.remove(host) && host.getPause() > 0) {
-      workers.replaceAll(
-          (id, it) ->
-              it.getNode().equals(host.getNode()) && it.getJoined() > host.getFirstCrash()
-                  ? it.toBuilder().clearPaused().clearPause().build()
-                  : it);
+      workers.replaceAll((id, it) ->
+          it.getNode().equals(host.getNode()) && it.getJoined() > host.getFirstCrash()
+              ? it.toBuilder().clearPaused().clearPause().build()
+              : it);
     }
   }
 

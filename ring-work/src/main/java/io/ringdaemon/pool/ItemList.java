@@ -178,10 +178,8 @@ final class ItemList {
     }
     Set<String> changed =
         names.stream()
-            .filter(
-                it ->
-                    older.contains(it)
-                        && ItemColumns.differsBesides(ignored, utf8(it), older.utf8(it)))
+            .filter(it ->
+                older.contains(it) && ItemColumns.differsBesides(ignored, utf8(it), older.utf8(it)))
             .collect(Collectors.toSet());
     comparison = ignored.isEmpty() ? null : new Comparison(older.tag(), ignored, changed);
     return changed;

@@ -48,10 +48,8 @@ final class JoinedTable {
     return last.record() == entry
         ? Optional.of(last)
         : items(last, entry.getPiecesList(), entry.getUnlistedPiecesList(), pieces)
-            .filter(
-                it ->
-                    it.size() == entry.getCount()
-                        && it.listed().names().size() == entry.getListed())
+            .filter(it ->
+                it.size() == entry.getCount() && it.listed().names().size() == entry.getListed())
             .map(it -> new Pool(entry, it));
   }
 

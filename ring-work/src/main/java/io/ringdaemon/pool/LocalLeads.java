@@ -89,11 +89,10 @@ final class LocalLeads {
   Optional<Holder> of(Pool election, long now) {
     return Optional.ofNullable(leads.get(election.name()))
         .filter(lead -> now < lead.until)
-        .filter(
-            lead ->
-                election.version() < lead.epoch
-                    || new Grant(lead.worker.getId(), lead.epoch, false)
-                        .equals(election.grants().get(PoolKind.LEAD)))
+        .filter(lead ->
+            election.version() < lead.epoch
+                || new Grant(lead.worker.getId(), lead.epoch, false)
+                    .equals(election.grants().get(PoolKind.LEAD)))
         .map(lead -> new Holder(lead.worker, lead.epoch));
   }
 }

@@ -31,10 +31,8 @@ final class NextWorkers {
     record.getWorkersList().forEach(worker -> positions.put(worker.getId(), positions.size() + 1));
     PoolRecord.Builder whole = record.toBuilder();
     BitSet.valueOf(record.getRecalled().asReadOnlyByteBuffer()).stream()
-        .forEach(
-            item ->
-                whole.addNextWorkers(
-                    positions.getOrDefault(next.getOrDefault(items.at(item), ""), 0)));
+        .forEach(item ->
+            whole.addNextWorkers(positions.getOrDefault(next.getOrDefault(items.at(item), ""), 0)));
     return whole.build();
   }
 }

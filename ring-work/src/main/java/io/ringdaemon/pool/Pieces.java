@@ -134,14 +134,11 @@ final class Pieces {
     return table
         .shared()
         .apply(state -> storing(pieces, accepted, state))
-        .thenApply(
-            result ->
-                result
-                    .effect()
-                    .orElseGet(
-                        () ->
-                            Decisions.of(
-                                Decision.WAIT, "The list isn't stored: " + result.why() + ".")));
+        .thenApply(result ->
+            result
+                .effect()
+                .orElseGet(() ->
+                    Decisions.of(Decision.WAIT, "The list isn't stored: " + result.why() + ".")));
   }
 
   private SharedTable.Outcome<PoolTable, PoolResult> storing(

@@ -329,11 +329,10 @@ public final class Pool {
   public Optional<Holder> holder(String item) {
     return Optional.ofNullable(grants().get(item))
         .filter(grant -> !grant.recalled())
-        .flatMap(
-            grant ->
-                worker(grant.worker())
-                    .filter(Pool::isResponsive)
-                    .map(it -> new Holder(it, grant.epoch())));
+        .flatMap(grant ->
+            worker(grant.worker())
+                .filter(Pool::isResponsive)
+                .map(it -> new Holder(it, grant.epoch())));
   }
 
   public Map<String, Grant> grantsOf(String worker) {

@@ -99,15 +99,14 @@ final class PoolAttempts extends Attempts<PoolResult> {
     LeaderRequest command = new LeaderRequest(request);
     return commands
         .submit(command, id, List.of(), "")
-        .handle(
-            (result, failure) -> {
-              if (!command.isRepeatable()
-                  && (failure != null || result.outcome() == Result.Outcome.UNANSWERED)) {
-                return UNKNOWN;
-              }
-              return failure == null
-                  ? result.effect().orElseGet(() -> Decisions.undecided(result.why()))
-                  : Decisions.undecided(Failures.message(failure));
-            });
+        .handle((result, failure) -> {
+          if (!command.isRepeatable()
+              && (failure != null || result.outcome() == Result.Outcome.UNANSWERED)) {
+            return UNKNOWN;
+          }
+          return failure == null
+              ? result.effect().orElseGet(() -> Decisions.undecided(result.why()))
+              : Decisions.undecided(Failures.message(failure));
+        });
   }
 }

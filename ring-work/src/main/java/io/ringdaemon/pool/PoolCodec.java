@@ -167,10 +167,9 @@ public final class PoolCodec implements Codec<PoolTable> {
     return items.stream().allMatch(PoolLimits::isItem)
         && (data.isEmpty() || data.size() == items.size())
         && data.stream()
-            .allMatch(
-                it ->
-                    it.size() <= PoolLimits.MAX_DATA_BYTES
-                        && PoolLimits.fitsEnvironment(it.toStringUtf8()));
+            .allMatch(it ->
+                it.size() <= PoolLimits.MAX_DATA_BYTES
+                    && PoolLimits.fitsEnvironment(it.toStringUtf8()));
   }
 
   private static boolean isValid(PoolWorker worker) {

@@ -380,11 +380,10 @@ final class PoolDraft {
     ItemList list = next.listed();
     Optional<PoolResult> refusal =
         refusal(next, edit.getForce())
-            .or(
-                () ->
-                    ListEdits.isProbe(edit)
-                        ? Optional.empty()
-                        : settings.refusal(edit.getSettings(), list))
+            .or(() ->
+                ListEdits.isProbe(edit)
+                    ? Optional.empty()
+                    : settings.refusal(edit.getSettings(), list))
             .or(() -> room.takeForList(items(), kept(next), workers.values()));
     if (refusal.isPresent()) {
       return refusal.get();
@@ -473,11 +472,10 @@ final class PoolDraft {
 
     Map<String, Grant> held = new LinkedHashMap<>(grants);
     held.entrySet()
-        .removeIf(
-            it ->
-                !it.getValue().worker().equals(id)
-                    || it.getValue().epoch() > died + DEATH_UNCERTAINTY
-                    || !items.listed().contains(it.getKey()));
+        .removeIf(it ->
+            !it.getValue().worker().equals(id)
+                || it.getValue().epoch() > died + DEATH_UNCERTAINTY
+                || !items.listed().contains(it.getKey()));
     boolean wasBlamed = setbacks.blamesAny(held.keySet());
     policy.onCrash(
         setbacks,
@@ -508,14 +506,13 @@ final class PoolDraft {
     Cause why = worker.getEvicted() ? Cause.EVICTED : cause;
     // One that wanted no items may have been stopping, so its death says nothing.
     lastCrashed = cause != Cause.LEFT && (lastCrashed || !WorkerState.wantsNoItems(worker));
-    grants.forEach(
-        (item, grant) -> {
-          if (grant.worker().equals(id)) {
-            // A worker that leaves may release its last items this way.
-            boolean asked = why == Cause.LEFT && grant.recalled();
-            timeline.onFreed(item, worker, grant.epoch(), asked ? timeline.whyRecalled(item) : why);
-          }
-        });
+    grants.forEach((item, grant) -> {
+      if (grant.worker().equals(id)) {
+        // A worker that leaves may release its last items this way.
+        boolean asked = why == Cause.LEFT && grant.recalled();
+        timeline.onFreed(item, worker, grant.epoch(), asked ? timeline.whyRecalled(item) : why);
+      }
+    });
     grants.values().removeIf(grant -> grant.worker().equals(id));
   }
 
@@ -557,23 +554,20 @@ final class PoolDraft {
    */
   void recover(Map<String, Grant> lasting) {
     Set<String> working = new HashSet<>();
-    grants.forEach(
-        (item, grant) -> {
-          if (!setbacks.failing().contains(item) || grant.equals(lasting.get(item))) {
-            working.add(grant.worker());
-          }
-        });
-    lasting.forEach(
-        (item, grant) -> {
-          if (grant.equals(grants.get(item))) {
-            String failedOn = setbacks.of(item).failedOn();
-            if (!working.contains(failedOn)) {
-              workers.computeIfPresent(
-                  failedOn, (id, it) -> policy.onRecoveredElsewhere(it, version));
-            }
-            setbacks.recover(item);
-          }
-        });
+    grants.forEach((item, grant) -> {
+      if (!setbacks.failing().contains(item) || grant.equals(lasting.get(item))) {
+        working.add(grant.worker());
+      }
+    });
+    lasting.forEach((item, grant) -> {
+      if (grant.equals(grants.get(item))) {
+        String failedOn = setbacks.of(item).failedOn();
+        if (!working.contains(failedOn)) {
+          workers.computeIfPresent(failedOn, (id, it) -> policy.onRecoveredElsewhere(it, version));
+        }
+        setbacks.recover(item);
+      }
+    });
   }
 
   /** The item's worker has kept this recalled grant beyond its stop time. */

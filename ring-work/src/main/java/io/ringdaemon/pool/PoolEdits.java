@@ -96,9 +96,8 @@ record PoolEdits(Function<PoolRequest, CompletionStage<PoolResult>> submit)
         : Stream.concat(
                 Settings.commands(edited.name(), edited.settings()).stream().map(it -> "# " + it),
                 edited.items().stream()
-                    .map(
-                        item ->
-                            edited.data(item).isEmpty() ? item : item + "\t" + edited.data(item)))
+                    .map(item ->
+                        edited.data(item).isEmpty() ? item : item + "\t" + edited.data(item)))
             .collect(Collectors.joining("\n"));
   }
 }

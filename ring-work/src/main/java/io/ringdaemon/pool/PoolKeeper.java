@@ -129,13 +129,12 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
         .shared()
         .applyTo(
             "", state -> SharedTable.Outcome.unchanged(submit(request.command().request()), state))
-        .thenCompose(
-            begun ->
-                begun
-                    .effect()
-                    .map(answer -> answer.thenApply(result -> Result.done("", result)))
-                    .orElseGet(
-                        () -> CompletableFuture.completedFuture(Result.refused("", begun.why()))));
+        .thenCompose(begun ->
+            begun
+                .effect()
+                .map(answer -> answer.thenApply(result -> Result.done("", result)))
+                .orElseGet(
+                    () -> CompletableFuture.completedFuture(Result.refused("", begun.why()))));
   }
 
   /**
@@ -161,10 +160,9 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
         .map(why -> Decisions.of(Decision.WAIT, why))
         .or(() -> postponed(request, pool))
         .<CompletionStage<PoolResult>>map(CompletableFuture::completedFuture)
-        .orElseGet(
-            () ->
-                store.receive(
-                    request, whole -> writerOf(pool).submit(withStoredDrain(whole, pool), pool)))
+        .orElseGet(() ->
+            store.receive(
+                request, whole -> writerOf(pool).submit(withStoredDrain(whole, pool), pool)))
         .thenApply(Answers::outlined)
         .thenApply(result -> shortened(result, cut));
   }

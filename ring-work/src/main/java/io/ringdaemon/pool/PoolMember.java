@@ -240,15 +240,13 @@ public final class PoolMember {
     reporting = true;
     world
         .loop()
-        .execute(
-            () ->
-                outdated.forEach(
-                    (pool, items) ->
-                        send(
-                            PoolRequest.newBuilder()
-                                .setPool(pool)
-                                .setOutdated(PoolEpochs.newBuilder().putAllEpochs(items))
-                                .build())));
+        .execute(() ->
+            outdated.forEach((pool, items) ->
+                send(
+                    PoolRequest.newBuilder()
+                        .setPool(pool)
+                        .setOutdated(PoolEpochs.newBuilder().putAllEpochs(items))
+                        .build())));
     world
         .loop()
         .after(
@@ -433,10 +431,9 @@ public final class PoolMember {
     // An earlier request that still waits would undo this one. It gets the same answer instead.
     for (Renewal earlier : held.stream().filter(renewal::isOfSameWorker).toList()) {
       held.remove(earlier);
-      answer.whenComplete(
-          (result, failure) ->
-              earlier.answer.complete(
-                  failure == null ? result : Decisions.undecided("a later request was aborted")));
+      answer.whenComplete((result, failure) ->
+          earlier.answer.complete(
+              failure == null ? result : Decisions.undecided("a later request was aborted")));
     }
     if (wait.isZero() || renewal.hasNews()) {
       ask(renewal);
@@ -469,24 +466,23 @@ public final class PoolMember {
     long sent = millis();
     send(renewal.request())
         .thenApply(result -> keeper.store().withNames(renewal.asked.getPool(), result))
-        .thenAccept(
-            result -> {
-              boolean done = result.getDecision() == Decision.DONE;
-              if (result.getDecision() == Decision.WAIT && millis() - renewal.arrived < PATIENCE) {
-                world.loop().after(PoolAttempts.PAUSE, () -> ask(renewal, firstAsked));
-              } else if (done
-                  && result.getVersion() < renewal.lastChange()
-                  && millis() - firstAsked < CATCH_UP_TIME) {
-                world.loop().after(CATCH_UP_PAUSE, () -> ask(renewal, firstAsked));
-              } else {
-                // The leader starts the lease after "sent". Subtract 1 ms, because both times are
-                // rounded.
-                long delay = Math.max(0, sent - renewal.arrived - 1);
-                answer(
-                    renewal,
-                    done ? result.toBuilder().setLease(result.getLease() + delay).build() : result);
-              }
-            });
+        .thenAccept(result -> {
+          boolean done = result.getDecision() == Decision.DONE;
+          if (result.getDecision() == Decision.WAIT && millis() - renewal.arrived < PATIENCE) {
+            world.loop().after(PoolAttempts.PAUSE, () -> ask(renewal, firstAsked));
+          } else if (done
+              && result.getVersion() < renewal.lastChange()
+              && millis() - firstAsked < CATCH_UP_TIME) {
+            world.loop().after(CATCH_UP_PAUSE, () -> ask(renewal, firstAsked));
+          } else {
+            // The leader starts the lease after "sent". Subtract 1 ms, because both times are
+            // rounded.
+            long delay = Math.max(0, sent - renewal.arrived - 1);
+            answer(
+                renewal,
+                done ? result.toBuilder().setLease(result.getLease() + delay).build() : result);
+          }
+        });
   }
 
   /** Never fails. */

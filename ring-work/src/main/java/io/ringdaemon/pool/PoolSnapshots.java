@@ -119,12 +119,11 @@ record PoolSnapshots(World world, PoolKind kind, PoolKeeper keeper)
     for (SnapshotEntry entry : part.getEntriesList()) {
       done =
           done.thenCompose(before -> committed())
-              .thenCompose(
-                  table ->
-                      restoreList(
-                          table.pool(entry.getName()),
-                          request(entry).toBuilder().setActor(actor),
-                          replace))
+              .thenCompose(table ->
+                  restoreList(
+                      table.pool(entry.getName()),
+                      request(entry).toBuilder().setActor(actor),
+                      replace))
               .thenAccept(effect -> effects.put(entry.getName(), effect));
     }
     return done.thenApply(all -> effects);
@@ -139,15 +138,13 @@ record PoolSnapshots(World world, PoolKind kind, PoolKeeper keeper)
     request.getEditBuilder().setVerb(replace ? PoolEdit.Verb.SET : PoolEdit.Verb.CREATE);
     return keeper
         .submit(request.build())
-        .thenApply(
-            result -> {
-              requireDone(pool, result);
-              if (!result.hasChange()) {
-                throw new IllegalStateException(
-                    "somebody has just created the pool " + pool.name());
-              }
-              return effect;
-            });
+        .thenApply(result -> {
+          requireDone(pool, result);
+          if (!result.hasChange()) {
+            throw new IllegalStateException("somebody has just created the pool " + pool.name());
+          }
+          return effect;
+        });
   }
 
   /** An epoch is a version of its pool, and a new pool begins above all versions in the table. */
@@ -165,12 +162,11 @@ record PoolSnapshots(World world, PoolKind kind, PoolKeeper keeper)
     return CompletableFuture.allOf(
         table.pools().stream()
             .filter(pool -> pool.version() < highest)
-            .map(
-                pool ->
-                    keeper
-                        .raiseVersion(pool, highest)
-                        .thenAccept(result -> requireDone(pool, result))
-                        .toCompletableFuture())
+            .map(pool ->
+                keeper
+                    .raiseVersion(pool, highest)
+                    .thenAccept(result -> requireDone(pool, result))
+                    .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
   }
 

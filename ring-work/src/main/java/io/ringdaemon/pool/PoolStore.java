@@ -99,10 +99,9 @@ final class PoolStore {
     public CompletionStage<PoolResult> prepare(Items items) {
       return pools
           .storePieces(items, latest().pool(name))
-          .exceptionally(
-              failure ->
-                  Decisions.of(
-                      Decision.WAIT, "The list isn't stored: " + Failures.message(failure) + "."));
+          .exceptionally(failure ->
+              Decisions.of(
+                  Decision.WAIT, "The list isn't stored: " + Failures.message(failure) + "."));
     }
 
     @Override
@@ -114,13 +113,12 @@ final class PoolStore {
     public CompletionStage<Result<Version>> store(Author author, boolean hasEdit) {
       Pool inMain = main.latest().pool(name);
       return write(pools.entries(), name, true, author, hasEdit)
-          .thenCompose(
-              entry ->
-                  entry.effect().isEmpty()
-                      ? CompletableFuture.completedFuture(entry)
-                      : Placeholders.store(main, inMain, entry.effect().orElseThrow().pool())
-                          .thenApply(
-                              placed -> placed.effect().orElse(false) ? entry : refusal(placed)));
+          .thenCompose(entry ->
+              entry.effect().isEmpty()
+                  ? CompletableFuture.completedFuture(entry)
+                  : Placeholders.store(main, inMain, entry.effect().orElseThrow().pool())
+                      .thenApply(
+                          placed -> placed.effect().orElse(false) ? entry : refusal(placed)));
     }
 
     @Override
@@ -290,23 +288,22 @@ final class PoolStore {
    */
   CompletionStage<PoolTable> committed() {
     return stored(main)
-        .thenCompose(
-            leads -> {
-              Optional<String> lacking =
-                  main.latest().pools().stream()
-                      .flatMap(pool -> whyUnavailable(pool.name()).stream())
-                      .findFirst();
-              if (lacking.isPresent()) {
-                throw new IllegalStateException(lacking.get());
-              }
-              PoolTable all = latest();
-              return CompletableFuture.allOf(
-                      tables.stream()
-                          .filter(table -> table.equals(main) || table.isWritable())
-                          .map(PoolStore::stored)
-                          .toArray(CompletableFuture<?>[]::new))
-                  .thenApply(done -> all);
-            });
+        .thenCompose(leads -> {
+          Optional<String> lacking =
+              main.latest().pools().stream()
+                  .flatMap(pool -> whyUnavailable(pool.name()).stream())
+                  .findFirst();
+          if (lacking.isPresent()) {
+            throw new IllegalStateException(lacking.get());
+          }
+          PoolTable all = latest();
+          return CompletableFuture.allOf(
+                  tables.stream()
+                      .filter(table -> table.equals(main) || table.isWritable())
+                      .map(PoolStore::stored)
+                      .toArray(CompletableFuture<?>[]::new))
+              .thenApply(done -> all);
+        });
   }
 
   /** Completes when the table's changes so far are stored. */
@@ -355,13 +352,12 @@ final class PoolStore {
     return table
         .shared()
         .applyTo(name, hasEdit ? SharedTable.Rule.atMostOnce(rule) : rule)
-        .thenApply(
-            result ->
-                result
-                    .effect()
-                    .flatMap(version -> version)
-                    .map(version -> Result.done("", version))
-                    .orElseGet(() -> refusal(result)));
+        .thenApply(result ->
+            result
+                .effect()
+                .flatMap(version -> version)
+                .map(version -> Result.done("", version))
+                .orElseGet(() -> refusal(result)));
   }
 
   private SharedTable.Outcome<PoolTable, Optional<Version>> writing(
@@ -435,11 +431,10 @@ final class PoolStore {
     return large
         .flatMap(pools -> pools.localItems(pool, answer.getPositions()))
         .flatMap(items -> Answers.named(answer, items))
-        .orElseGet(
-            () ->
-                Decisions.of(
-                    Decision.WAIT,
-                    "The list of the pool %s hasn't reached this daemon yet.".formatted(pool)));
+        .orElseGet(() ->
+            Decisions.of(
+                Decision.WAIT,
+                "The list of the pool %s hasn't reached this daemon yet.".formatted(pool)));
   }
 
   /** See {@link LargePools#sweep}. */

@@ -231,15 +231,14 @@ final class PoolTimers {
     Stream.concat(
             pool.failing().stream(),
             pool.histories().keySet().stream().filter(item -> pool.history(item).isOnProbation()))
-        .forEach(
-            item -> {
-              Grant grant = pool.grants().get(item);
-              if (grant != null
-                  && age(grant.epoch(), now) > pool.history(item).probation().toMillis()
-                  && pool.holder(item).isPresent()) {
-                recovered.put(item, grant);
-              }
-            });
+        .forEach(item -> {
+          Grant grant = pool.grants().get(item);
+          if (grant != null
+              && age(grant.epoch(), now) > pool.history(item).probation().toMillis()
+              && pool.holder(item).isPresent()) {
+            recovered.put(item, grant);
+          }
+        });
     return recovered;
   }
 
@@ -256,12 +255,8 @@ final class PoolTimers {
     return age(host.getLastCrash(), now) > FORGIVEN + (successors.isEmpty() ? 0 : host.getPause())
         || successors.stream()
             .filter(Pool::isResponsive)
-            .flatMapToLong(
-                it ->
-                    pool.grantsOf(it.getId()).values().stream()
-                        .mapToLong(Grant::epoch)
-                        .min()
-                        .stream())
+            .flatMapToLong(it ->
+                pool.grantsOf(it.getId()).values().stream().mapToLong(Grant::epoch).min().stream())
             .anyMatch(epoch -> age(epoch, now) > HostCrashes.probation(host).toMillis());
   }
 

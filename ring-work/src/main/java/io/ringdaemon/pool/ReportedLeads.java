@@ -101,12 +101,11 @@ final class ReportedLeads {
       return Optional.empty();
     }
     Optional<PoolRequest> due =
-        lead.postponedLeave.filter(
-            leave ->
-                election
-                    .incarnationOf(leave.getLeave())
-                    .filter(holder -> !mayBeReported(lead, holder, now))
-                    .isPresent());
+        lead.postponedLeave.filter(leave ->
+            election
+                .incarnationOf(leave.getLeave())
+                .filter(holder -> !mayBeReported(lead, holder, now))
+                .isPresent());
     if (due.isPresent()) {
       lead.postponedLeave = Optional.empty();
     }

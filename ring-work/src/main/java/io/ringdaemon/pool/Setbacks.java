@@ -121,17 +121,16 @@ final class Setbacks {
    * cause, that begins no search.
    */
   void onCrash(String worker, Map<String, Grant> held, long died, boolean hostMayBeCause) {
-    held.forEach(
-        (item, grant) -> {
-          int lasted = secondsSince(grant, died);
-          History before = of(item);
-          boolean countsTwice = lasted < AT_ONCE && !before.stage().hasReached(Suspicion.SEARCHED);
-          int level = before.suspicion() + (countsTwice ? 2 : 1);
-          if (hostMayBeCause && !before.stage().hasReached(Suspicion.SEARCHED)) {
-            level = Math.min(level, Suspicion.SEARCHED.firstLevel() - 1);
-          }
-          put(item, before.suspected(level, lasted));
-        });
+    held.forEach((item, grant) -> {
+      int lasted = secondsSince(grant, died);
+      History before = of(item);
+      boolean countsTwice = lasted < AT_ONCE && !before.stage().hasReached(Suspicion.SEARCHED);
+      int level = before.suspicion() + (countsTwice ? 2 : 1);
+      if (hostMayBeCause && !before.stage().hasReached(Suspicion.SEARCHED)) {
+        level = Math.min(level, Suspicion.SEARCHED.firstLevel() - 1);
+      }
+      put(item, before.suspected(level, lasted));
+    });
     int highest = held.keySet().stream().mapToInt(item -> of(item).suspicion()).max().orElse(0);
     if (Suspicion.of(highest).hasReached(Suspicion.SEARCHED)) {
       narrowDown(

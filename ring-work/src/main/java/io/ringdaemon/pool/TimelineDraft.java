@@ -198,28 +198,26 @@ final class TimelineDraft {
     List<PoolEvent> events = new ArrayList<>(before.timeline().events());
     arrivals.forEach(event -> add(events, event, any -> false));
     Map<String, Term> lastTerms = lastTermsOfFreed(earlier);
-    ended.forEach(
-        (term, items) -> {
-          Kind kind = kinds.contains(Kind.ENDED) ? Kind.ENDED : Kind.RELEASED;
-          add(
-              events,
-              event(kind, term.worker(), term.host())
-                  .setCauseValue(term.cause().number())
-                  .setCount(items.size())
-                  .setItem(kind == Kind.ENDED ? "" : Passwords.masked(items.get(0))),
-              open -> items.stream().map(lastTerms::get).anyMatch(last -> isIn(open, last)));
-        });
+    ended.forEach((term, items) -> {
+      Kind kind = kinds.contains(Kind.ENDED) ? Kind.ENDED : Kind.RELEASED;
+      add(
+          events,
+          event(kind, term.worker(), term.host())
+              .setCauseValue(term.cause().number())
+              .setCount(items.size())
+              .setItem(kind == Kind.ENDED ? "" : Passwords.masked(items.get(0))),
+          open -> items.stream().map(lastTerms::get).anyMatch(last -> isIn(open, last)));
+    });
     Cause vacancy =
         Stream.concat(ended.keySet().stream(), earlier.stream().map(Move::term))
             .findFirst()
             .map(Term::cause)
             .orElse(Cause.UNKNOWN);
-    elected.ifPresent(
-        it ->
-            add(
-                events,
-                event(Kind.ELECTED, it.getId(), it.getNode()).setCauseValue(vacancy.number()),
-                any -> false));
+    elected.ifPresent(it ->
+        add(
+            events,
+            event(Kind.ELECTED, it.getId(), it.getNode()).setCauseValue(vacancy.number()),
+            any -> false));
     return events;
   }
 

@@ -73,19 +73,18 @@ final class Upload {
               send.apply(edit.clone().setPiece(piece).build()),
               (result, next) -> result.getDecision() == Decision.DONE ? next : result);
     }
-    return round.thenCompose(
-        result -> {
-          if (result.getDecision() != Decision.DONE) {
-            return CompletableFuture.completedFuture(result);
-          }
-          storedPieces = end;
-          if (end == pieces.size()) {
-            return send.apply(edit.build());
-          }
-          return sendRound(
-              world.nanoTime() - began < QUICK_ROUND
-                  ? Math.min(MAX_PIECES_PER_ROUND, 2 * size)
-                  : Math.max(1, size / 2));
-        });
+    return round.thenCompose(result -> {
+      if (result.getDecision() != Decision.DONE) {
+        return CompletableFuture.completedFuture(result);
+      }
+      storedPieces = end;
+      if (end == pieces.size()) {
+        return send.apply(edit.build());
+      }
+      return sendRound(
+          world.nanoTime() - began < QUICK_ROUND
+              ? Math.min(MAX_PIECES_PER_ROUND, 2 * size)
+              : Math.max(1, size / 2));
+    });
   }
 }

@@ -32,8 +32,7 @@ record WithoutGossip(Supplier<Ring> ring, boolean fenced) {
         "These daemons can't keep %s in etcd or Consul: %s. Set memberlist.join_through_store, or forget those that are gone.";
     return Optional.of(String.join(", ", ids().stream().limit(MAX_NAMES).toList()))
         .filter(names -> !names.isEmpty())
-        .map(
-            names ->
-                Decisions.of(PoolResult.Decision.REFUSED, why.formatted(kind.plural(), names)));
+        .map(names ->
+            Decisions.of(PoolResult.Decision.REFUSED, why.formatted(kind.plural(), names)));
   }
 }

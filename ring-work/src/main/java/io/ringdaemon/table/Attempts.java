@@ -67,17 +67,15 @@ public abstract class Attempts<T> {
   private void attempt(String id) {
     var unused =
         send(id)
-            .handle(
-                (answer, failure) ->
-                    new Attempt<>(
-                        Optional.ofNullable(answer),
-                        Optional.ofNullable(failure).map(Failures::unwrapped)))
+            .handle((answer, failure) ->
+                new Attempt<>(
+                    Optional.ofNullable(answer),
+                    Optional.ofNullable(failure).map(Failures::unwrapped)))
             .thenAccept(attempt -> onEnd(id, attempt))
-            .exceptionally(
-                bug -> {
-                  last.completeExceptionally(bug);
-                  return null;
-                });
+            .exceptionally(bug -> {
+              last.completeExceptionally(bug);
+              return null;
+            });
   }
 
   private void onEnd(String id, Attempt<T> attempt) {

@@ -219,12 +219,11 @@ final class Batches<V extends EntryMap<?, V>> {
     Batch<V> awaited =
         changed ? add(current, outcome.changes(), outcome.transactions()) : seen.orElseThrow();
     boolean mayBeRepeated = !changed || rule.isRepeatable();
-    return awaited.refusal.thenApply(
-        refusal ->
-            refusal
-                .<Result<R>>map(
-                    why -> mayBeRepeated ? Result.refused("", why) : Result.unknown("", why))
-                .orElse(result));
+    return awaited.refusal.thenApply(refusal ->
+        refusal
+            .<Result<R>>map(
+                why -> mayBeRepeated ? Result.refused("", why) : Result.unknown("", why))
+            .orElse(result));
   }
 
   private static <R> CompletionStage<Result<R>> refusal(String why) {

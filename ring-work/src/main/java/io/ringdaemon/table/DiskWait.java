@@ -34,11 +34,10 @@ public record DiskWait(List<? extends SharedTable<?>> tables) {
       return change.get();
     }
     return sync()
-        .thenCompose(
-            failure ->
-                failure.isEmpty()
-                    ? change.get()
-                    : CompletableFuture.completedFuture(Result.refused("", failure.get())));
+        .thenCompose(failure ->
+            failure.isEmpty()
+                ? change.get()
+                : CompletableFuture.completedFuture(Result.refused("", failure.get())));
   }
 
   /**
@@ -60,8 +59,7 @@ public record DiskWait(List<? extends SharedTable<?>> tables) {
             tables.stream()
                 .map(table -> table.sync().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
-        .handle(
-            (saved, failure) ->
-                Optional.ofNullable(failure).map(it -> UNWRITABLE + Failures.message(it)));
+        .handle((saved, failure) ->
+            Optional.ofNullable(failure).map(it -> UNWRITABLE + Failures.message(it)));
   }
 }

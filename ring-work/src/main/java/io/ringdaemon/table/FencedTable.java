@@ -265,16 +265,15 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
     }
     List<String> ids = List.copyOf(batch.ids());
     keys.write(progress.termId, progress.position, progress.stored, next, ids, copy::advance)
-        .whenComplete(
-            (position, failed) -> {
-              if (serves(progress) && failed != null) {
-                onFailure("the leader can't store changes: ", failed);
-              } else if (serves(progress)) {
-                progress.position = position;
-                progress.stored = next;
-                batches.onStored(batch);
-              }
-            });
+        .whenComplete((position, failed) -> {
+          if (serves(progress) && failed != null) {
+            onFailure("the leader can't store changes: ", failed);
+          } else if (serves(progress)) {
+            progress.position = position;
+            progress.stored = next;
+            batches.onStored(batch);
+          }
+        });
   }
 
   private boolean serves(Progress progress) {
@@ -301,15 +300,14 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
     term = begun;
     takeOver(begun)
         .thenCompose(taken -> passGate(begun, taken))
-        .whenComplete(
-            (progress, failed) -> {
-              checkLead();
-              if (term == begun && failed != null) {
-                onFailure("the leader can't take over the table: ", failed);
-              } else if (term == begun) {
-                serve(begun, progress);
-              }
-            });
+        .whenComplete((progress, failed) -> {
+          checkLead();
+          if (term == begun && failed != null) {
+            onFailure("the leader can't take over the table: ", failed);
+          } else if (term == begun) {
+            serve(begun, progress);
+          }
+        });
   }
 
   private CompletionStage<Progress> passGate(Term begun, Progress taken) {
@@ -323,11 +321,10 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   private CompletionStage<Progress> takeOver(Term begun) {
     return exchange
         .search()
-        .thenCompose(
-            offers ->
-                readLatest(begun, offers, this::isAhead)
-                    .exceptionallyCompose(
-                        ifDamaged(begun, () -> readLatest(begun, offers, this::isCloser))))
+        .thenCompose(offers ->
+            readLatest(begun, offers, this::isAhead)
+                .exceptionallyCompose(
+                    ifDamaged(begun, () -> readLatest(begun, offers, this::isCloser))))
         .thenCompose(stored -> start(begun, stored))
         .exceptionallyCompose(
             ifDamaged(
@@ -351,13 +348,12 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   private CompletionStage<Position> readLatest(
       Term begun, List<Offer> offers, BiPredicate<TableHead, TableHead> helps) {
     return keys.readHead()
-        .thenCompose(
-            stored ->
-                offers.stream()
-                    .filter(offer -> term == begun && helps.test(offer.head(), stored.head()))
-                    .max(Comparator.comparing(Offer::head, TableHead.ORDER))
-                    .map(offer -> exchange.fetch(offer).thenAccept(copy::replace))
-                    .orElseGet(() -> CompletableFuture.completedFuture(null)))
+        .thenCompose(stored ->
+            offers.stream()
+                .filter(offer -> term == begun && helps.test(offer.head(), stored.head()))
+                .max(Comparator.comparing(Offer::head, TableHead.ORDER))
+                .map(offer -> exchange.fetch(offer).thenAccept(copy::replace))
+                .orElseGet(() -> CompletableFuture.completedFuture(null)))
         .thenCompose(done -> copy.refresh());
   }
 
@@ -403,13 +399,12 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
     }
     Duration pause = Duration.ofNanos(Math.min(left, RESTORE_CHECK.toNanos()));
     return after(pause, begun, keys::readHead)
-        .thenCompose(
-            now -> {
-              if (term == begun && !now.equals(stored)) {
-                endTerm("the table in the store has changed again");
-              }
-              return term == begun ? writeBackAt(due, begun, stored) : new CompletableFuture<>();
-            });
+        .thenCompose(now -> {
+          if (term == begun && !now.equals(stored)) {
+            endTerm("the table in the store has changed again");
+          }
+          return term == begun ? writeBackAt(due, begun, stored) : new CompletableFuture<>();
+        });
   }
 
   private Duration waitAfterRestore() {
@@ -487,11 +482,10 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
       V table,
       Consumer<TableKeys.Snapshot<V>> onStored) {
     return keys.writeBack(termId, stored, latest, table)
-        .thenApply(
-            written -> {
-              onStored.accept(new TableKeys.Snapshot<>(written.head(), table));
-              return new Progress(termId, written);
-            });
+        .thenApply(written -> {
+          onStored.accept(new TableKeys.Snapshot<>(written.head(), table));
+          return new Progress(termId, written);
+        });
   }
 
   private void serve(Term begun, Progress progress) {
@@ -604,33 +598,32 @@ final class FencedTable<V extends EntryMap<?, V>> implements SharedTable<V> {
     readAt = world.nanoTime();
     Position before = progress == null ? null : progress.position;
     copy.catchUp()
-        .whenComplete(
-            (found, failed) -> {
-              refreshing = false;
-              if (failed != null) {
-                watched = watched == null ? shown : watched;
-                if (Failures.hasCause(failed, TableKeys.DamagedException.class)) {
-                  exchange.offerToLeader();
-                }
-                onFailure("this daemon can't read the table: ", failed);
-                return;
-              }
-              if (found.isEmpty()) {
-                watched = watched == null ? shown : watched;
-                tick();
-                return;
-              }
-              Position stored = found.get();
-              storeIsBehind = stored.head().isBehind(copy.head());
-              if (progress != null
-                  && serves(progress)
-                  && batches.sent().isEmpty()
-                  && progress.position.equals(before)
-                  && !stored.equals(before)) {
-                endTerm("the table in the store isn't the one that this leader has written");
-              }
-              tick();
-            });
+        .whenComplete((found, failed) -> {
+          refreshing = false;
+          if (failed != null) {
+            watched = watched == null ? shown : watched;
+            if (Failures.hasCause(failed, TableKeys.DamagedException.class)) {
+              exchange.offerToLeader();
+            }
+            onFailure("this daemon can't read the table: ", failed);
+            return;
+          }
+          if (found.isEmpty()) {
+            watched = watched == null ? shown : watched;
+            tick();
+            return;
+          }
+          Position stored = found.get();
+          storeIsBehind = stored.head().isBehind(copy.head());
+          if (progress != null
+              && serves(progress)
+              && batches.sent().isEmpty()
+              && progress.position.equals(before)
+              && !stored.equals(before)) {
+            endTerm("the table in the store isn't the one that this leader has written");
+          }
+          tick();
+        });
   }
 
   /**

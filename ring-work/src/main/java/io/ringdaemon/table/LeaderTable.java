@@ -363,29 +363,27 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     var unused =
         saved
             .flush(batch.changes())
-            .whenComplete(
-                (done, failure) ->
-                    execute(protocol.onSaved(id, failure == null, world.nanoTime())));
+            .whenComplete((done, failure) ->
+                execute(protocol.onSaved(id, failure == null, world.nanoTime())));
   }
 
   private void commit(Batch<V> batch, Set<NodeLife> receivers) {
     sentPieces = List.of();
     CompletionStage<V> written = store.cas(key, held -> held.merge(batch.changes()).value());
     var unused =
-        written.whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                batches.onFailure("the leader can't store changes: " + Failures.message(failure));
-                execute(protocol.stop()); // the next term begins with what the store has
-                return;
-              }
-              store.sentTo(key, batch.changes(), receivers);
-              batch.transactions().forEach(executed::add);
-              if (context.voters().isPresent()) {
-                batches.gatherAfter(batch);
-              }
-              batches.onStored(batch);
-            });
+        written.whenComplete((done, failure) -> {
+          if (failure != null) {
+            batches.onFailure("the leader can't store changes: " + Failures.message(failure));
+            execute(protocol.stop()); // the next term begins with what the store has
+            return;
+          }
+          store.sentTo(key, batch.changes(), receivers);
+          batch.transactions().forEach(executed::add);
+          if (context.voters().isPresent()) {
+            batches.gatherAfter(batch);
+          }
+          batches.onStored(batch);
+        });
   }
 
   private void answerPrepare(NodeLife leader, TableMessage prepare) {
@@ -425,9 +423,8 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
 
   private void saveSnapshot(long id) {
     current()
-        .ifPresent(
-            table ->
-                saved.flush(table).thenRun(() -> protocol.onSnapshotStored(context.self(), id)));
+        .ifPresent(table ->
+            saved.flush(table).thenRun(() -> protocol.onSnapshotStored(context.self(), id)));
   }
 
   /**
@@ -491,11 +488,10 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     copies.onEntries(from, entries);
     store
         .cas(key, held -> held.merge(entries).value())
-        .thenRun(
-            () -> {
-              answer.getState().getExecutedMap().forEach(executed::add);
-              execute(protocol.onMerged(from, answer, world.nanoTime()));
-            });
+        .thenRun(() -> {
+          answer.getState().getExecutedMap().forEach(executed::add);
+          execute(protocol.onMerged(from, answer, world.nanoTime()));
+        });
   }
 
   /**
@@ -559,20 +555,15 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     public List<NodeLife> others() {
       return context
           .voters()
-          .map(
-              votes ->
-                  Stream.concat(
-                          transfer()
-                              .map(Majority.Transfer::nodes)
-                              .orElseGet(votes::voters)
-                              .stream(),
-                          formerWriters().stream())
-                      .distinct())
-          .orElseGet(
-              () ->
-                  context.ring().get().instances().stream()
-                      .filter(one -> !one.health().down() && !one.health().restarting())
-                      .map(one -> one.desc().origin().node()))
+          .map(votes ->
+              Stream.concat(
+                      transfer().map(Majority.Transfer::nodes).orElseGet(votes::voters).stream(),
+                      formerWriters().stream())
+                  .distinct())
+          .orElseGet(() ->
+              context.ring().get().instances().stream()
+                  .filter(one -> !one.health().down() && !one.health().restarting())
+                  .map(one -> one.desc().origin().node()))
           .filter(node -> node.known() && !node.equals(context.self()))
           .toList();
     }
@@ -622,13 +613,9 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     @Override
     public boolean missesInstance(Set<NodeLife> silent) {
       return context.ring().get().instances().stream()
-          .anyMatch(
-              one ->
-                  silent.contains(one.desc().origin().node())
-                      || one.health()
-                          .reason()
-                          .filter(why -> why != Health.Reason.CHECK)
-                          .isPresent());
+          .anyMatch(one ->
+              silent.contains(one.desc().origin().node())
+                  || one.health().reason().filter(why -> why != Health.Reason.CHECK).isPresent());
     }
   }
 }

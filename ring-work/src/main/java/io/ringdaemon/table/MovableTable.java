@@ -116,11 +116,10 @@ final class MovableTable<V extends EntryMap<?, V>> implements SharedTable<V> {
         ? copy.catchUp()
         : values
             .latest(key)
-            .thenCompose(
-                read ->
-                    sealed
-                        ? copy.catchUp().thenApply(done -> read)
-                        : CompletableFuture.completedFuture(read));
+            .thenCompose(read ->
+                sealed
+                    ? copy.catchUp().thenApply(done -> read)
+                    : CompletableFuture.completedFuture(read));
   }
 
   private final class Mover implements FencedTable.Gate<V> {
@@ -207,11 +206,10 @@ final class MovableTable<V extends EntryMap<?, V>> implements SharedTable<V> {
       return (refusal.isEmpty()
               ? CompletableFuture.completedFuture(table).thenComposeAsync(move::fold, nextStep)
               : CompletableFuture.completedFuture(move.position()))
-          .thenApply(
-              position -> {
-                asked.refusal.complete(refusal);
-                return position;
-              });
+          .thenApply(position -> {
+            asked.refusal.complete(refusal);
+            return position;
+          });
     }
 
     private Position requireSealed(Position position) {
@@ -234,30 +232,29 @@ final class MovableTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   public CompletionStage<Optional<String>> fold(List<UnaryOperator<V>> forms) {
     return values
         .latest(key)
-        .thenCompose(
-            read -> {
-              if (!sealed) {
-                return CompletableFuture.completedFuture(Optional.empty());
-              }
-              if (pendingFold().isEmpty()) {
-                if (entries.current().isEmpty()) {
-                  throw new IllegalStateException("the leader hasn't taken over the table yet");
-                }
-                Fold<V> asked = new Fold<>(forms, new CompletableFuture<>());
-                fold = Optional.of(asked);
-                context
-                    .world()
-                    .loop()
-                    .after(
-                        FOLD_TIMEOUT,
-                        () ->
-                            asked.refusal.completeExceptionally(
-                                new TimeoutException("the store hasn't confirmed the fold")));
-                entries.endTerm("the table is being folded");
-                entries.tick();
-              }
-              return fold.orElseThrow().refusal;
-            });
+        .thenCompose(read -> {
+          if (!sealed) {
+            return CompletableFuture.completedFuture(Optional.empty());
+          }
+          if (pendingFold().isEmpty()) {
+            if (entries.current().isEmpty()) {
+              throw new IllegalStateException("the leader hasn't taken over the table yet");
+            }
+            Fold<V> asked = new Fold<>(forms, new CompletableFuture<>());
+            fold = Optional.of(asked);
+            context
+                .world()
+                .loop()
+                .after(
+                    FOLD_TIMEOUT,
+                    () ->
+                        asked.refusal.completeExceptionally(
+                            new TimeoutException("the store hasn't confirmed the fold")));
+            entries.endTerm("the table is being folded");
+            entries.tick();
+          }
+          return fold.orElseThrow().refusal;
+        });
   }
 
   @Override

@@ -30,11 +30,10 @@ record StoreTable<V extends EntryMap<?, V>>(
   @Override
   public <R> CompletionStage<Result<R>> apply(Rule<V, R> rule) {
     return attempt(rule)
-        .thenCompose(
-            first ->
-                first.changed()
-                    ? CompletableFuture.completedFuture(first)
-                    : store.latest(key).thenCompose(table -> attempt(rule)))
+        .thenCompose(first ->
+            first.changed()
+                ? CompletableFuture.completedFuture(first)
+                : store.latest(key).thenCompose(table -> attempt(rule)))
         .thenApply(last -> Result.done("", last.result()));
   }
 

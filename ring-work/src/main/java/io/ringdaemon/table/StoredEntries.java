@@ -21,12 +21,11 @@ public final class StoredEntries {
     var nothing = new TableKeys.Snapshot<>(TableHead.NONE, entries.codec().empty());
     return backend
         .read(List.of(value.name()))
-        .thenCompose(
-            found ->
-                found.values().stream().anyMatch(it -> Seal.matches(it.bytes()))
-                    ? keys.readHead()
-                        .thenCompose(head -> keys.read(nothing, head))
-                        .thenApply(read -> Optional.of(read.table()))
-                    : CompletableFuture.completedFuture(Optional.empty()));
+        .thenCompose(found ->
+            found.values().stream().anyMatch(it -> Seal.matches(it.bytes()))
+                ? keys.readHead()
+                    .thenCompose(head -> keys.read(nothing, head))
+                    .thenApply(read -> Optional.of(read.table()))
+                : CompletableFuture.completedFuture(Optional.empty()));
   }
 }

@@ -74,11 +74,10 @@ final class TableAudit<V extends EntryMap<?, V>> {
     }
     List<String> due =
         ids.stream()
-            .filter(
-                id ->
-                    stored.table().entry(id).isPresent()
-                        && !recent.contains(id)
-                        && !reported.contains(id))
+            .filter(id ->
+                stored.table().entry(id).isPresent()
+                    && !recent.contains(id)
+                    && !reported.contains(id))
             .toList();
     recent.addAll(due);
     reported.removeAll(ids);
@@ -100,27 +99,24 @@ final class TableAudit<V extends EntryMap<?, V>> {
     var unused =
         keys.stamp()
             .thenCompose(stamp -> check(stamp, stored))
-            .whenComplete(
-                (done, failure) -> {
-                  checking = false;
-                  written.clear();
-                  // The ring reports an outage, and the table's watch notices a restore.
-                  if (failure != null
-                      && Failures.hasCause(failure, MalformedValueException.class)) {
-                    report.accept(Failures.message(failure));
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              checking = false;
+              written.clear();
+              // The ring reports an outage, and the table's watch notices a restore.
+              if (failure != null && Failures.hasCause(failure, MalformedValueException.class)) {
+                report.accept(Failures.message(failure));
+              }
+            });
   }
 
   private CompletionStage<Void> check(long stamp, Snapshot<V> stored) {
     return checkedStamp.equals(OptionalLong.of(stamp))
         ? CompletableFuture.completedFuture(null)
         : keys.differing(stored)
-            .thenAccept(
-                ids -> {
-                  checkedStamp = written.isEmpty() ? OptionalLong.of(stamp) : OptionalLong.empty();
-                  repair(ids.stream().filter(id -> !written.contains(id)).toList());
-                });
+            .thenAccept(ids -> {
+              checkedStamp = written.isEmpty() ? OptionalLong.of(stamp) : OptionalLong.empty();
+              repair(ids.stream().filter(id -> !written.contains(id)).toList());
+            });
   }
 
   private void repair(List<String> ids) {

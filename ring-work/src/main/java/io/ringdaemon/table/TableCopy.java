@@ -74,24 +74,22 @@ final class TableCopy<V extends EntryMap<?, V>> {
   private CompletionStage<Optional<Position>> read() {
     Snapshot<V> known = snapshot;
     return keys.readHead()
-        .thenCompose(
-            stored -> {
-              TableHead head = stored.head();
-              if (head.isBehind(known.head()) || (head.equals(known.head()) && !head.isEmpty())) {
+        .thenCompose(stored -> {
+          TableHead head = stored.head();
+          if (head.isBehind(known.head()) || (head.equals(known.head()) && !head.isEmpty())) {
+            return CompletableFuture.completedFuture(
+                Optional.of(stored).filter(any -> snapshot == known));
+          }
+          return keys.read(known, stored)
+              .thenCompose(read -> {
+                if (snapshot != known) {
+                  return read();
+                }
+                replace(read);
                 return CompletableFuture.completedFuture(
-                    Optional.of(stored).filter(any -> snapshot == known));
-              }
-              return keys.read(known, stored)
-                  .thenCompose(
-                      read -> {
-                        if (snapshot != known) {
-                          return read();
-                        }
-                        replace(read);
-                        return CompletableFuture.completedFuture(
-                            Optional.of(stored).filter(any -> read.head().equals(head)));
-                      });
-            });
+                    Optional.of(stored).filter(any -> read.head().equals(head)));
+              });
+        });
   }
 
   /** Takes a state that this node has written, unless it has a later one. */

@@ -126,31 +126,30 @@ final class TableKeys<V extends EntryMap<?, V>> {
         .<CompletionStage<List<String>>>map(CompletableFuture::completedFuture)
         .orElseGet(this::storedIds)
         .thenCompose(ids -> readEntries(ids, new Read<>(position, codec.empty())))
-        .thenCompose(
-            read -> {
-              V table =
-                  changed.isPresent()
-                      ? replaced(known.table, changed.get(), read.entries)
-                      : read.entries;
-              TableHead last = read.position.head;
-              long sum = digest.update(table);
+        .thenCompose(read -> {
+          V table =
+              changed.isPresent()
+                  ? replaced(known.table, changed.get(), read.entries)
+                  : read.entries;
+          TableHead last = read.position.head;
+          long sum = digest.update(table);
 
-              // Without a head, the entries count as they are.
-              if (last.isEmpty() || last.describes(sum)) {
-                return CompletableFuture.completedFuture(new Snapshot<>(last, table));
-              }
-              // A busy leader writes during every read, but mostly other entries.
-              if (!position.head.isEmpty() && position.head.describes(sum)) {
-                return CompletableFuture.completedFuture(new Snapshot<>(position.head, table));
-              }
-              if (!last.equals(position.head)) { // the leader has written meanwhile
-                return read(new Snapshot<>(position.head, table), read.position);
-              }
-              if (changed.isPresent()) {
-                return read(new Snapshot<>(TableHead.NONE, codec.empty()), position);
-              }
-              throw new DamagedException(prefix);
-            });
+          // Without a head, the entries count as they are.
+          if (last.isEmpty() || last.describes(sum)) {
+            return CompletableFuture.completedFuture(new Snapshot<>(last, table));
+          }
+          // A busy leader writes during every read, but mostly other entries.
+          if (!position.head.isEmpty() && position.head.describes(sum)) {
+            return CompletableFuture.completedFuture(new Snapshot<>(position.head, table));
+          }
+          if (!last.equals(position.head)) { // the leader has written meanwhile
+            return read(new Snapshot<>(position.head, table), read.position);
+          }
+          if (changed.isPresent()) {
+            return read(new Snapshot<>(TableHead.NONE, codec.empty()), position);
+          }
+          throw new DamagedException(prefix);
+        });
   }
 
   /**
@@ -165,14 +164,13 @@ final class TableKeys<V extends EntryMap<?, V>> {
     }
     return backend
         .read(List.of(head.historyKey(key.name())))
-        .thenCompose(
-            values ->
-                values.values().stream()
-                    .findAny()
-                    .flatMap(TableKeys::earlierHead)
-                    .filter(head::follows)
-                    .map(earlier -> changedSince(known, earlier, found))
-                    .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
+        .thenCompose(values ->
+            values.values().stream()
+                .findAny()
+                .flatMap(TableKeys::earlierHead)
+                .filter(head::follows)
+                .map(earlier -> changedSince(known, earlier, found))
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
   }
 
   private static Optional<TableHead> earlierHead(Value value) {
@@ -186,10 +184,8 @@ final class TableKeys<V extends EntryMap<?, V>> {
   /** Reads the entries that can be decoded, whether the head describes them or not. */
   CompletionStage<Read<V>> readRemains() {
     return readHead()
-        .thenCompose(
-            position ->
-                storedIds()
-                    .thenCompose(ids -> readEntries(ids, new Read<>(position, codec.empty()))));
+        .thenCompose(position ->
+            storedIds().thenCompose(ids -> readEntries(ids, new Read<>(position, codec.empty()))));
   }
 
   /** See {@link TableBackend#stamp}. */
@@ -214,23 +210,21 @@ final class TableKeys<V extends EntryMap<?, V>> {
       List<String> ids, Snapshot<V> expected, List<String> found) {
     List<String> batch = firstIds(ids, expected.table);
     return readWithHead(batch)
-        .thenCompose(
-            values -> {
-              TableHead head = position(values).head;
-              if (head.term() != expected.head.term() || !head.includes(expected.head)) {
-                throw new IllegalStateException("the store has another table now");
-              }
-              batch.stream()
-                  .filter(
-                      id ->
-                          !entry(id, values)
-                              .map(stored -> hash(stored, id))
-                              .equals(Optional.of(hash(expected.table, id))))
-                  .forEach(found::add);
-              return batch.size() == ids.size()
-                  ? CompletableFuture.completedFuture(found)
-                  : compare(ids.subList(batch.size(), ids.size()), expected, found);
-            });
+        .thenCompose(values -> {
+          TableHead head = position(values).head;
+          if (head.term() != expected.head.term() || !head.includes(expected.head)) {
+            throw new IllegalStateException("the store has another table now");
+          }
+          batch.stream()
+              .filter(id ->
+                  !entry(id, values)
+                      .map(stored -> hash(stored, id))
+                      .equals(Optional.of(hash(expected.table, id))))
+              .forEach(found::add);
+          return batch.size() == ids.size()
+              ? CompletableFuture.completedFuture(found)
+              : compare(ids.subList(batch.size(), ids.size()), expected, found);
+        });
   }
 
   private long hash(V table, String id) {
@@ -240,24 +234,19 @@ final class TableKeys<V extends EntryMap<?, V>> {
   /** Those in the store, and those of {@code table}. */
   private CompletionStage<List<String>> allIds(V table) {
     return storedIds()
-        .thenApply(
-            stored ->
-                Stream.concat(stored.stream(), table.content().stream())
-                    .sorted()
-                    .distinct()
-                    .toList());
+        .thenApply(stored ->
+            Stream.concat(stored.stream(), table.content().stream()).sorted().distinct().toList());
   }
 
   private CompletionStage<List<String>> storedIds() {
     return backend
         .list(prefix)
-        .thenApply(
-            keys ->
-                keys.stream()
-                    .map(name -> name.substring(prefix.length()))
-                    .filter(rest -> rest.endsWith(suffix))
-                    .map(rest -> rest.substring(0, rest.length() - suffix.length()))
-                    .toList());
+        .thenApply(keys ->
+            keys.stream()
+                .map(name -> name.substring(prefix.length()))
+                .filter(rest -> rest.endsWith(suffix))
+                .map(rest -> rest.substring(0, rest.length() - suffix.length()))
+                .toList());
   }
 
   /** The head shows whether the store has gone back meanwhile. */
@@ -268,24 +257,23 @@ final class TableKeys<V extends EntryMap<?, V>> {
   private CompletionStage<Read<V>> readEntries(List<String> ids, Read<V> before) {
     List<String> batch = ids.subList(0, Math.min(MAX_READS, ids.size()));
     return readWithHead(batch)
-        .thenCompose(
-            values -> {
-              Position position = position(values);
-              if (!position.head.includes(before.position.head)) {
-                throw new IllegalStateException("the store went back while it was being read");
-              }
-              V entries = before.entries.merge(entries(batch, values)).value();
-              if (entries.memory() > MAX_MEMORY) {
-                throw new MalformedValueException(
-                    "the keys below "
-                        + prefix
-                        + " have far more than any table. Delete what another program has put there");
-              }
-              Read<V> read = new Read<>(position, entries);
-              return batch.size() == ids.size()
-                  ? CompletableFuture.completedFuture(read)
-                  : readEntries(ids.subList(batch.size(), ids.size()), read);
-            });
+        .thenCompose(values -> {
+          Position position = position(values);
+          if (!position.head.includes(before.position.head)) {
+            throw new IllegalStateException("the store went back while it was being read");
+          }
+          V entries = before.entries.merge(entries(batch, values)).value();
+          if (entries.memory() > MAX_MEMORY) {
+            throw new MalformedValueException(
+                "the keys below "
+                    + prefix
+                    + " have far more than any table. Delete what another program has put there");
+          }
+          Read<V> read = new Read<>(position, entries);
+          return batch.size() == ids.size()
+              ? CompletableFuture.completedFuture(read)
+              : readEntries(ids.subList(batch.size(), ids.size()), read);
+        });
   }
 
   private V entries(List<String> ids, Map<String, Value> values) {
@@ -334,14 +322,12 @@ final class TableKeys<V extends EntryMap<?, V>> {
     V table = isLast ? next : replaced(stored, batch, next);
     TableHead head = position.head.afterChange(term, batch, digest.update(table));
     return commit(position, changes, head, Map.of())
-        .thenCompose(
-            after -> {
-              onStored.accept(new Snapshot<>(head, table));
-              return isLast
-                  ? CompletableFuture.completedFuture(after)
-                  : write(
-                      term, after, table, next, ids.subList(batch.size(), ids.size()), onStored);
-            });
+        .thenCompose(after -> {
+          onStored.accept(new Snapshot<>(head, table));
+          return isLast
+              ? CompletableFuture.completedFuture(after)
+              : write(term, after, table, next, ids.subList(batch.size(), ids.size()), onStored);
+        });
   }
 
   /**
@@ -352,13 +338,12 @@ final class TableKeys<V extends EntryMap<?, V>> {
     List<String> changed = copy.table.differenceTo(table).entries().content();
     return allIds(table)
         .thenCompose(ids -> overwrite(position, ids, table))
-        .thenCompose(
-            done ->
-                commit(
-                    position,
-                    Map.of(),
-                    copy.head.afterChange(term, changed, digest.update(table)),
-                    Map.of()));
+        .thenCompose(done ->
+            commit(
+                position,
+                Map.of(),
+                copy.head.afterChange(term, changed, digest.update(table)),
+                Map.of()));
   }
 
   private CompletionStage<?> overwrite(Position position, List<String> ids, V table) {

@@ -80,24 +80,22 @@ record TableMove<V extends EntryMap<?, V>>(
             .toList();
     return copy.keys()
         .write(term, position, known, next, ids, copy::advance)
-        .thenCompose(
-            copied -> {
-              TableHead head =
-                  copied
-                      .head()
-                      .afterChange(term, List.of(), copied.head().record().getDigest())
-                      .sealedAt(sealedAt);
-              return copy.keys()
-                  .commit(
-                      copied,
-                      Map.of(key.name(), Optional.of(nextValue)),
-                      head,
-                      Map.of(key.name(), value.revision()));
-            })
-        .thenApply(
-            moved -> {
-              copy.advance(new Snapshot<>(moved.head(), next));
-              return moved;
-            });
+        .thenCompose(copied -> {
+          TableHead head =
+              copied
+                  .head()
+                  .afterChange(term, List.of(), copied.head().record().getDigest())
+                  .sealedAt(sealedAt);
+          return copy.keys()
+              .commit(
+                  copied,
+                  Map.of(key.name(), Optional.of(nextValue)),
+                  head,
+                  Map.of(key.name(), value.revision()));
+        })
+        .thenApply(moved -> {
+          copy.advance(new Snapshot<>(moved.head(), next));
+          return moved;
+        });
   }
 }

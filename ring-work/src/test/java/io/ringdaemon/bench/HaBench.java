@@ -39,26 +39,23 @@ public final class HaBench {
     VirtualTime time = new VirtualTime(1);
     VirtualTime.Node loop = time.node();
     InMemoryKvStore store = new InMemoryKvStore(loop.world());
-    loop.enter(
-        () -> {
-          ReplicaElections elections =
-              new ReplicaElections(
-                  loop.world(),
-                  store,
-                  "ha-tracker/",
-                  tracker,
-                  new ReplicaElections.Peers(NOBODY, List::of, Duration.ofSeconds(2)),
-                  changes -> {},
-                  Metrics.noop());
-          for (int i = 0; i < CLUSTERS; i++) {
-            int cluster = i;
-            loop.after(
-                Duration.ofMillis(i / 100),
-                () ->
-                    elections.settle(
-                        tenant(cluster), name(cluster), "prometheus-0", arrival(loop)));
-          }
-        });
+    loop.enter(() -> {
+      ReplicaElections elections =
+          new ReplicaElections(
+              loop.world(),
+              store,
+              "ha-tracker/",
+              tracker,
+              new ReplicaElections.Peers(NOBODY, List::of, Duration.ofSeconds(2)),
+              changes -> {},
+              Metrics.noop());
+      for (int i = 0; i < CLUSTERS; i++) {
+        int cluster = i;
+        loop.after(
+            Duration.ofMillis(i / 100),
+            () -> elections.settle(tenant(cluster), name(cluster), "prometheus-0", arrival(loop)));
+      }
+    });
     long began = System.nanoTime();
     time.runFor(Duration.ofSeconds(10));
     System.out.printf(

@@ -45,12 +45,10 @@ class StoredElectionsTest {
   private void put(String key, Optional<ReplicaDesc> desc) {
     writes++;
     desc.ifPresentOrElse(it -> stored.put(key, it), () -> stored.remove(key));
-    nodes.forEach(
-        node ->
-            time.after(
-                Duration.ofMillis(5),
-                () ->
-                    node.loop.enter(() -> node.learn(key, Optional.ofNullable(stored.get(key))))));
+    nodes.forEach(node ->
+        time.after(
+            Duration.ofMillis(5),
+            () -> node.loop.enter(() -> node.learn(key, Optional.ofNullable(stored.get(key))))));
   }
 
   private final class Node implements StoredMap<ReplicaDesc> {
@@ -63,10 +61,9 @@ class StoredElectionsTest {
 
     private Node() {
       nodes.add(this);
-      loop.enter(
-          () ->
-              elections =
-                  new StoredElections(loop.world(), this, tracker, changes -> {}, Metrics.noop()));
+      loop.enter(() ->
+          elections =
+              new StoredElections(loop.world(), this, tracker, changes -> {}, Metrics.noop()));
     }
 
     private void learn(String key, Optional<ReplicaDesc> desc) {
@@ -99,19 +96,17 @@ class StoredElectionsTest {
       time.after(
           Duration.ofMillis(3),
           () ->
-              loop.enter(
-                  () -> {
-                    if (down) {
-                      done.completeExceptionally(new IllegalStateException("it is down"));
-                      return;
-                    }
-                    learn(name, Optional.ofNullable(stored.get(name)));
-                    Optional<ReplicaDesc> next =
-                        update.apply(Optional.ofNullable(stored.get(name)));
-                    next.ifPresent(desc -> put(name, next));
-                    next.ifPresent(desc -> learn(name, next));
-                    done.complete(Optional.ofNullable(stored.get(name)));
-                  }));
+              loop.enter(() -> {
+                if (down) {
+                  done.completeExceptionally(new IllegalStateException("it is down"));
+                  return;
+                }
+                learn(name, Optional.ofNullable(stored.get(name)));
+                Optional<ReplicaDesc> next = update.apply(Optional.ofNullable(stored.get(name)));
+                next.ifPresent(desc -> put(name, next));
+                next.ifPresent(desc -> learn(name, next));
+                done.complete(Optional.ofNullable(stored.get(name)));
+              }));
       return done;
     }
 
@@ -133,19 +128,18 @@ class StoredElectionsTest {
 
     /** Samples arrive, as at the proxy: if undecided, they wait for the election. */
     private void samples(String cluster, String replica, Consumer<Verdict> verdict) {
-      loop.enter(
-          () -> {
-            long now = time.now().toEpochMilli();
-            Arrival arrival = new Arrival(loop.nanoTime(), now, now);
-            Verdict first = tracker.check("t", cluster, replica, arrival);
-            if (first == Verdict.UNDECIDED) {
-              elections
-                  .settle("t", cluster, replica, arrival)
-                  .thenRun(() -> verdict.accept(check(cluster, replica)));
-            } else {
-              verdict.accept(first);
-            }
-          });
+      loop.enter(() -> {
+        long now = time.now().toEpochMilli();
+        Arrival arrival = new Arrival(loop.nanoTime(), now, now);
+        Verdict first = tracker.check("t", cluster, replica, arrival);
+        if (first == Verdict.UNDECIDED) {
+          elections
+              .settle("t", cluster, replica, arrival)
+              .thenRun(() -> verdict.accept(check(cluster, replica)));
+        } else {
+          verdict.accept(first);
+        }
+      });
     }
   }
 
@@ -300,11 +294,10 @@ class StoredElectionsTest {
     Node one = new Node();
     assertThat(one.tracker.clusters(one.loop.nanoTime()))
         .singleElement()
-        .satisfies(
-            cluster -> {
-              assertThat(cluster.lastSeen()).isEqualTo(Duration.ofSeconds(5));
-              assertThat(cluster.electedAt().toEpochMilli()).isEqualTo(now - 5_000);
-            });
+        .satisfies(cluster -> {
+          assertThat(cluster.lastSeen()).isEqualTo(Duration.ofSeconds(5));
+          assertThat(cluster.electedAt().toEpochMilli()).isEqualTo(now - 5_000);
+        });
   }
 
   /** From etcd, where Mimir wrote them after an election. */

@@ -77,23 +77,21 @@ final class TestNodes {
       store.alone = alone;
       life = new NodeLife(name, 1);
       tracker = new HaTracker(settings);
-      loop.enter(
-          () -> {
-            elections =
-                new ReplicaElections(
-                    loop.world(),
-                    store,
-                    "ha-tracker/",
-                    tracker,
-                    new ReplicaElections.Peers(this, this::others, ALONE_AFTER),
-                    changes::addAll,
-                    Metrics.noop());
-            for (int i = 0; i < ReplicaElections.KEYS; i++) {
-              Key<ElectedReplicas> key =
-                  new Key<>("ha-tracker/" + i, ElectedReplicasCodec.INSTANCE);
-              store.watch(key, value -> gossip(key, value));
-            }
-          });
+      loop.enter(() -> {
+        elections =
+            new ReplicaElections(
+                loop.world(),
+                store,
+                "ha-tracker/",
+                tracker,
+                new ReplicaElections.Peers(this, this::others, ALONE_AFTER),
+                changes::addAll,
+                Metrics.noop());
+        for (int i = 0; i < ReplicaElections.KEYS; i++) {
+          Key<ElectedReplicas> key = new Key<>("ha-tracker/" + i, ElectedReplicasCodec.INSTANCE);
+          store.watch(key, value -> gossip(key, value));
+        }
+      });
     }
 
     private List<NodeLife> others() {
@@ -156,17 +154,16 @@ final class TestNodes {
 
     /** Samples arrive, as at the proxy: if undecided, they wait for the election. */
     void samples(String cluster, String replica, Consumer<Verdict> verdict) {
-      loop.enter(
-          () -> {
-            Verdict first = tracker.check("t", cluster, replica, arrival());
-            if (first != Verdict.UNDECIDED) {
-              verdict.accept(first);
-              return;
-            }
-            elections
-                .settle("t", cluster, replica, arrival())
-                .thenRun(() -> verdict.accept(tracker.check("t", cluster, replica, arrival())));
-          });
+      loop.enter(() -> {
+        Verdict first = tracker.check("t", cluster, replica, arrival());
+        if (first != Verdict.UNDECIDED) {
+          verdict.accept(first);
+          return;
+        }
+        elections
+            .settle("t", cluster, replica, arrival())
+            .thenRun(() -> verdict.accept(tracker.check("t", cluster, replica, arrival())));
+      });
     }
 
     String elected(String cluster) {

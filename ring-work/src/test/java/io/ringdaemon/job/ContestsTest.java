@@ -30,11 +30,8 @@ class ContestsTest {
     JobRequest request =
         JobRequest.newBuilder().setEvery(every).setRun(JobRun.newBuilder().setNode("c")).build();
     return LongStream.range(0, 5_000)
-        .filter(
-            now ->
-                contests
-                    .enter(cronJob(lastHost, epoch), request, List.of("a", "b"), now)
-                    .isPresent())
+        .filter(now ->
+            contests.enter(cronJob(lastHost, epoch), request, List.of("a", "b"), now).isPresent())
         .findFirst()
         .orElseThrow();
   }

@@ -172,17 +172,16 @@ public final class LockClients {
     client.busy = true;
     var unused =
         node.apply(command)
-            .whenComplete(
-                (result, failure) -> {
-                  client.busy = false;
-                  boolean done = failure == null && result.outcome() == Result.Outcome.DONE;
-                  log.accept(command + ": " + (done ? result.effect() : "?"));
-                  if (done) {
-                    then.accept(result.effect().orElseThrow());
-                  } else if (command instanceof LockCommand.Transaction) {
-                    client.session = ""; // a late release would surprise its next lock
-                  }
-                });
+            .whenComplete((result, failure) -> {
+              client.busy = false;
+              boolean done = failure == null && result.outcome() == Result.Outcome.DONE;
+              log.accept(command + ": " + (done ? result.effect() : "?"));
+              if (done) {
+                then.accept(result.effect().orElseThrow());
+              } else if (command instanceof LockCommand.Transaction) {
+                client.session = ""; // a late release would surprise its next lock
+              }
+            });
   }
 
   private void granted(String key, Grant next, long asked) {

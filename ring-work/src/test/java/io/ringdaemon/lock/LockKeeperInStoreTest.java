@@ -56,21 +56,20 @@ class LockKeeperInStoreTest {
       nodes.add(this);
       CompletableFuture<LockKeeper> started = new CompletableFuture<>();
       NodeLife self = new NodeLife("node-" + nodes.size(), 1);
-      loop.enter(
-          () ->
-              started.complete(
-                  new LockKeeper(
-                      new LockContext(
-                          loop.world(),
-                          new TableStore.Values(this, ValueStore.IN_MEMORY),
-                          KEY,
-                          self,
-                          1 << 20,
-                          new NoDisk<>(LockTable.EMPTY),
-                          SavedLocks.NONE,
-                          Optional.empty()),
-                      () -> LockNodes.ring(health, time.now()),
-                      Optional::empty)));
+      loop.enter(() ->
+          started.complete(
+              new LockKeeper(
+                  new LockContext(
+                      loop.world(),
+                      new TableStore.Values(this, ValueStore.IN_MEMORY),
+                      KEY,
+                      self,
+                      1 << 20,
+                      new NoDisk<>(LockTable.EMPTY),
+                      SavedLocks.NONE,
+                      Optional.empty()),
+                  () -> LockNodes.ring(health, time.now()),
+                  Optional::empty)));
       keeper = started.join();
     }
 

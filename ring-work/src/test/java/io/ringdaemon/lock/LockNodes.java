@@ -132,15 +132,14 @@ final class LockNodes {
   /** A ring with an instance for each node, which has the node's name. */
   static Ring ring(Map<String, Health> byNode, Instant now) {
     List<Instance> instances = new ArrayList<>();
-    byNode.forEach(
-        (name, seen) -> {
-          InstanceDesc desc =
-              InstanceDesc.of(name, name + ":80", "")
-                  .withState(InstanceState.ACTIVE)
-                  .withTokens(Tokens.of(name.charAt(0)))
-                  .withOrigin(new Origin(new NodeLife(name, 1), ""));
-          instances.add(new Instance(desc, desc.tokens(), seen, Instant.EPOCH, false));
-        });
+    byNode.forEach((name, seen) -> {
+      InstanceDesc desc =
+          InstanceDesc.of(name, name + ":80", "")
+              .withState(InstanceState.ACTIVE)
+              .withTokens(Tokens.of(name.charAt(0)))
+              .withOrigin(new Origin(new NodeLife(name, 1), ""));
+      instances.add(new Instance(desc, desc.tokens(), seen, Instant.EPOCH, false));
+    });
     RingOptions options = new RingOptions("test", 3, false, Duration.ofMinutes(1));
     return Ring.of(options, "0", now, instances);
   }
@@ -157,21 +156,20 @@ final class LockNodes {
 
     private Node(String name, SavedLocks saved) {
       this.name = name;
-      loop.enter(
-          () ->
-              keeper =
-                  new LockKeeper(
-                      new LockContext(
-                          loop.world(),
-                          new TableStore.Gossiped(new Uncontacted(store, contact), this),
-                          KEY,
-                          new NodeLife(name, 1),
-                          3 << 20,
-                          new NoDisk<>(LockTable.EMPTY),
-                          saved,
-                          Optional.empty()),
-                      LockNodes.this::ring,
-                      this::leadership));
+      loop.enter(() ->
+          keeper =
+              new LockKeeper(
+                  new LockContext(
+                      loop.world(),
+                      new TableStore.Gossiped(new Uncontacted(store, contact), this),
+                      KEY,
+                      new NodeLife(name, 1),
+                      3 << 20,
+                      new NoDisk<>(LockTable.EMPTY),
+                      saved,
+                      Optional.empty()),
+                  LockNodes.this::ring,
+                  this::leadership));
     }
 
     private Optional<Leadership> leadership() {

@@ -160,12 +160,11 @@ class LockRulesTest {
   void aTreeOfAnySizeCanBeDeleted() {
     List<LockEntry> keys =
         IntStream.range(0, 20_000)
-            .mapToObj(
-                i ->
-                    new LockEntry(
-                        LockEntry.key("tree/" + i),
-                        LockEntry.PER_SECOND,
-                        new LockedKey(ByteString.EMPTY, 0, "", 0, 1, 0)))
+            .mapToObj(i ->
+                new LockEntry(
+                    LockEntry.key("tree/" + i),
+                    LockEntry.PER_SECOND,
+                    new LockedKey(ByteString.EMPTY, 0, "", 0, 1, 0)))
             .toList();
     table = LockTable.of(keys);
     assertThat(run(of(Verb.DELETE_TREE, "tree/", "")).done()).isTrue();

@@ -47,17 +47,14 @@ class JobMemberTest {
     for (Node node : all.nodes.values()) {
       Node other = node == leader ? host : leader;
       var key = JobMember.key(node.member);
-      node.loop.enter(
-          () -> {
-            var self = new NodeLife(node.name, 1);
-            jobs.put(
-                node,
-                member(node.loop.world(), new TableStore.Gossiped(node.store, node), self, node));
-            node.store.watch(
-                key,
-                table ->
-                    other.loop.execute(() -> other.store.cas(key, it -> it.merge(table).value())));
-          });
+      node.loop.enter(() -> {
+        var self = new NodeLife(node.name, 1);
+        jobs.put(
+            node, member(node.loop.world(), new TableStore.Gossiped(node.store, node), self, node));
+        node.store.watch(
+            key,
+            table -> other.loop.execute(() -> other.store.cas(key, it -> it.merge(table).value())));
+      });
     }
   }
 
@@ -68,15 +65,14 @@ class JobMemberTest {
   private FailingStore inStore(SharedStore shared, Node node) {
     var store = new FailingStore(shared.from(node.loop));
     var self = new NodeLife(node.name, 1);
-    node.loop.enter(
-        () ->
-            jobs.put(
-                node,
-                member(
-                    node.loop.world(),
-                    new TableStore.Values(store, ValueStore.IN_MEMORY),
-                    self,
-                    node)));
+    node.loop.enter(() ->
+        jobs.put(
+            node,
+            member(
+                node.loop.world(),
+                new TableStore.Values(store, ValueStore.IN_MEMORY),
+                self,
+                node)));
     return store;
   }
 
@@ -143,9 +139,8 @@ class JobMemberTest {
     for (Node node : four.nodes.values()) {
       var self = new NodeLife(node.name, 1);
       var world = node.loop.world();
-      node.loop.enter(
-          () ->
-              jobs.put(node, member(world, new TableStore.Gossiped(node.store, node), self, node)));
+      node.loop.enter(() ->
+          jobs.put(node, member(world, new TableStore.Gossiped(node.store, node), self, node)));
     }
     for (Node node : four.nodes.values()) {
       request.setName(node.name).setEvery(3_600_000).setNow(true);

@@ -25,19 +25,17 @@ class LockMemberTest {
 
   private CompletableFuture<Result<LockResult>> submit(TestMembers.Node node, LockCommand command) {
     CompletableFuture<Result<LockResult>> answer = new CompletableFuture<>();
-    node.loop.enter(
-        () ->
-            locks
-                .of(node)
-                .submit(command, "test")
-                .whenComplete(
-                    (result, failure) -> {
-                      if (failure == null) {
-                        answer.complete(result);
-                      } else {
-                        answer.completeExceptionally(failure);
-                      }
-                    }));
+    node.loop.enter(() ->
+        locks
+            .of(node)
+            .submit(command, "test")
+            .whenComplete((result, failure) -> {
+              if (failure == null) {
+                answer.complete(result);
+              } else {
+                answer.completeExceptionally(failure);
+              }
+            }));
     return answer;
   }
 

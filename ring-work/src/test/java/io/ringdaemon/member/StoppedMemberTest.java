@@ -15,12 +15,11 @@ class StoppedMemberTest {
     assertThat(node.store.watches).isPositive();
     assertThat(node.receivers).isNotEmpty();
 
-    node.loop.enter(
-        () -> {
-          node.partitions.stop();
-          locks.of(node).stop();
-          node.member.leave().thenRun(node.member::stop);
-        });
+    node.loop.enter(() -> {
+      node.partitions.stop();
+      locks.of(node).stop();
+      node.member.leave().thenRun(node.member::stop);
+    });
     all.time.runFor(Duration.ofMinutes(2));
 
     assertThat(node.store.watches).isZero();

@@ -168,12 +168,11 @@ public final class ModelPool {
             .toList());
     aroundVersions.accept(this::write);
     pool.grants()
-        .forEach(
-            (item, grant) -> {
-              if (grant.epoch() == now) {
-                starts.merge(item, 1, Integer::sum);
-              }
-            });
+        .forEach((item, grant) -> {
+          if (grant.epoch() == now) {
+            starts.merge(item, 1, Integer::sum);
+          }
+        });
     return hasMovesLeft
         || !pool.grants().equals(before.grants())
         || pool.recalled().stream()
@@ -184,14 +183,13 @@ public final class ModelPool {
     timers.renewed(worker, now);
     PoolRenewal.Builder renewal = PoolRenewal.newBuilder().setWorker(worker).setSeen(1);
     pool.grantsOf(worker.getId())
-        .forEach(
-            (item, grant) -> {
-              if (fails.test(worker.getId(), item)) {
-                renewal.putReleased(item, grant.epoch()).putFailed(item, "broken");
-              } else if (grant.recalled() && !stuck.contains(item) && random.nextDouble() < 0.7) {
-                renewal.putReleased(item, grant.epoch());
-              }
-            });
+        .forEach((item, grant) -> {
+          if (fails.test(worker.getId(), item)) {
+            renewal.putReleased(item, grant.epoch()).putFailed(item, "broken");
+          } else if (grant.recalled() && !stuck.contains(item) && random.nextDouble() < 0.7) {
+            renewal.putReleased(item, grant.epoch());
+          }
+        });
     return PoolRequest.newBuilder().setRenewal(renewal).build();
   }
 

@@ -76,10 +76,8 @@ class PiecesTest {
   }
 
   private Decision store(List<PoolEdit> more, boolean accepted) {
-    return decide(
-        () ->
-            pieces.store(
-                more.stream().collect(Collectors.toMap(ItemList::idOf, it -> it)), accepted));
+    return decide(() ->
+        pieces.store(more.stream().collect(Collectors.toMap(ItemList::idOf, it -> it)), accepted));
   }
 
   private Decision upload(String pool, PoolEdit piece) {

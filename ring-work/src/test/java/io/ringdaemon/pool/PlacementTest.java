@@ -212,19 +212,18 @@ class PlacementTest {
     Pool first = model.pool();
     Random random = new Random(seed);
     new TreeMap<>(Map.of(0.02, 0.002, 0.05, 0.01, 0.2, 0.06))
-        .forEach(
-            (change, allowed) -> {
-              model.starts.clear();
-              for (int round = 0; round < 10; round++) {
-                model.setList(
-                    ModelPool.items(
-                        300, i -> first.weightAt(i) * (1 + random.nextDouble(-change, change))));
-                model.settle();
-              }
-              assertThat(model.totalStarts() / 3_000.0)
-                  .as("moved at %s", change)
-                  .isLessThanOrEqualTo(allowed);
-            });
+        .forEach((change, allowed) -> {
+          model.starts.clear();
+          for (int round = 0; round < 10; round++) {
+            model.setList(
+                ModelPool.items(
+                    300, i -> first.weightAt(i) * (1 + random.nextDouble(-change, change))));
+            model.settle();
+          }
+          assertThat(model.totalStarts() / 3_000.0)
+              .as("moved at %s", change)
+              .isLessThanOrEqualTo(allowed);
+        });
   }
 
   @ParameterizedTest

@@ -66,13 +66,12 @@ class TimelineTest {
   }
 
   private void hire(String... ids) {
-    write(
-        draft -> {
-          for (String id : ids) {
-            draft.apply(renewal(worker(id), 0));
-            draft.apply(renewal(worker(id), 1));
-          }
-        });
+    write(draft -> {
+      for (String id : ids) {
+        draft.apply(renewal(worker(id), 0));
+        draft.apply(renewal(worker(id), 1));
+      }
+    });
   }
 
   private void release(String item, UnaryOperator<PoolRenewal.Builder> how) {
@@ -247,12 +246,11 @@ class TimelineTest {
         .matches("lease ended: 3,300 items taken from c-.*, c-.*, c-.* and others on host-c");
     assertThat(terms())
         .hasSize(3_300)
-        .allSatisfy(
-            (item, terms) ->
-                assertThat(terms)
-                    .singleElement()
-                    .matches(it -> it.worker().equals(before.get(item).worker()))
-                    .matches(it -> it.cause() == Cause.LEASE_ENDED));
+        .allSatisfy((item, terms) ->
+            assertThat(terms)
+                .singleElement()
+                .matches(it -> it.worker().equals(before.get(item).worker()))
+                .matches(it -> it.cause() == Cause.LEASE_ENDED));
     assertThat(pool.record().getTerms().size()).isLessThan(8 << 10);
   }
 
@@ -355,10 +353,9 @@ class TimelineTest {
       Map<String, List<Term>> kept =
           new Timeline(PoolRecord.newBuilder().setListed(300).setTerms(bytes).build()).terms(items);
       assertThat(kept.isEmpty()).isEqualTo(maxBytes == 0);
-      kept.forEach(
-          (item, terms) ->
-              assertThat(moves.stream().filter(move -> has(move, item)).map(Move::term))
-                  .startsWith(terms.toArray(Term[]::new)));
+      kept.forEach((item, terms) ->
+          assertThat(moves.stream().filter(move -> has(move, item)).map(Move::term))
+              .startsWith(terms.toArray(Term[]::new)));
     }
   }
 

@@ -163,11 +163,10 @@ class FencedTableTest extends SharedTableContract {
     var health = new Health(true, Optional.empty(), time.now(), "");
     List<Instance> instances =
         nodes.stream()
-            .map(
-                node ->
-                    InstanceDesc.of(node.self.name(), "host:80", "")
-                        .withOrigin(new InstanceDesc.Origin(node.self, ""))
-                        .withVersions(Map.of(MeshState.COMPONENT, 1L)))
+            .map(node ->
+                InstanceDesc.of(node.self.name(), "host:80", "")
+                    .withOrigin(new InstanceDesc.Origin(node.self, ""))
+                    .withVersions(Map.of(MeshState.COMPONENT, 1L)))
             .map(desc -> new Instance(desc, desc.tokens(), health, Instant.EPOCH, false))
             .toList();
     var options = new RingOptions("test", 3, false, Duration.ofMinutes(1));

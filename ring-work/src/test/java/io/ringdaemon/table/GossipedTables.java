@@ -229,11 +229,10 @@ abstract class GossipedTables extends SharedTableContract {
       }
       CompletableFuture<Void> written = new CompletableFuture<>();
       loop.after(writeTime, () -> written.complete(null));
-      return written.thenRun(
-          () -> {
-            onDisk = Optional.of(copy);
-            onWritten(number, copy);
-          });
+      return written.thenRun(() -> {
+        onDisk = Optional.of(copy);
+        onWritten(number, copy);
+      });
     }
   }
 

@@ -131,15 +131,14 @@ abstract class SharedTableContract {
 
     writer
         .loop()
-        .enter(
-            () -> {
-              RingDesc current = table.current().orElseThrow();
-              assertThat(table.lostUntil()).isZero();
-              assertThat(table.tooLarge(current, 1)).isEmpty();
-              assertThat(table.fullness(current, 0)).isZero();
-              assertThat(table.sync()).isCompleted();
-              assertThat(table.leaderOverlap())
-                  .isEqualTo(hasStoreLock ? TableBackend.LOCK_TIME : Duration.ZERO);
-            });
+        .enter(() -> {
+          RingDesc current = table.current().orElseThrow();
+          assertThat(table.lostUntil()).isZero();
+          assertThat(table.tooLarge(current, 1)).isEmpty();
+          assertThat(table.fullness(current, 0)).isZero();
+          assertThat(table.sync()).isCompleted();
+          assertThat(table.leaderOverlap())
+              .isEqualTo(hasStoreLock ? TableBackend.LOCK_TIME : Duration.ZERO);
+        });
   }
 }

@@ -135,15 +135,14 @@ public final class SimStore {
 
     /** Completes with whether the key still had that revision. */
     CompletionStage<Boolean> write(String key, byte[] bytes, long expected) {
-      return request(
-          () -> {
-            check(!refused.contains(name), "the store is full");
-            boolean isCurrent = value(key).revision() == expected;
-            if (isCurrent) {
-              put(key, Optional.of(bytes));
-            }
-            return isCurrent;
-          });
+      return request(() -> {
+        check(!refused.contains(name), "the store is full");
+        boolean isCurrent = value(key).revision() == expected;
+        if (isCurrent) {
+          put(key, Optional.of(bytes));
+        }
+        return isCurrent;
+      });
     }
 
     private boolean isConnected() {
@@ -175,13 +174,12 @@ public final class SimStore {
 
     @Override
     public CompletionStage<Map<String, Value>> read(List<String> keys) {
-      return request(
-          () -> {
-            Map<String, Value> found = new HashMap<>();
-            keys.stream().filter(values::containsKey).forEach(it -> found.put(it, values.get(it)));
-            found.values().forEach(value -> bytesRead += value.bytes().length);
-            return found;
-          });
+      return request(() -> {
+        Map<String, Value> found = new HashMap<>();
+        keys.stream().filter(values::containsKey).forEach(it -> found.put(it, values.get(it)));
+        found.values().forEach(value -> bytesRead += value.bytes().length);
+        return found;
+      });
     }
 
     @Override
@@ -193,36 +191,31 @@ public final class SimStore {
     @Override
     public CompletionStage<Long> commit(Transaction transaction) {
       Object sentWith = hold;
-      return request(
-          () -> {
-            int bytes =
-                transaction.changes().values().stream()
-                    .mapToInt(value -> value.map(it -> it.length).orElse(0))
-                    .sum();
-            check(!refused.contains(name), "the store is full");
-            check(
-                transaction.changes().size() + 1 + transaction.guards().size() <= 64
-                    && bytes < 380_000,
-                "it is too large");
-            check(sentWith != null && holder() == sentWith, "the lock is lost");
-            transaction
-                .guards()
-                .forEach(
-                    (key, expected) ->
-                        check(value(key).revision() == expected, key + " has changed"));
-            transactions++;
-            bytesWritten += bytes;
-            revision++;
-            transaction
-                .changes()
-                .forEach(
-                    (key, value) ->
-                        value.ifPresentOrElse(
-                            it -> values.put(key, new Value(it, revision)),
-                            () -> values.remove(key)));
-            notifyWatches();
-            return revision;
-          });
+      return request(() -> {
+        int bytes =
+            transaction.changes().values().stream()
+                .mapToInt(value -> value.map(it -> it.length).orElse(0))
+                .sum();
+        check(!refused.contains(name), "the store is full");
+        check(
+            transaction.changes().size() + 1 + transaction.guards().size() <= 64 && bytes < 380_000,
+            "it is too large");
+        check(sentWith != null && holder() == sentWith, "the lock is lost");
+        transaction
+            .guards()
+            .forEach(
+                (key, expected) -> check(value(key).revision() == expected, key + " has changed"));
+        transactions++;
+        bytesWritten += bytes;
+        revision++;
+        transaction
+            .changes()
+            .forEach((key, value) ->
+                value.ifPresentOrElse(
+                    it -> values.put(key, new Value(it, revision)), () -> values.remove(key)));
+        notifyWatches();
+        return revision;
+      });
     }
 
     private static void check(boolean holds, String otherwise) {
@@ -280,12 +273,11 @@ public final class SimStore {
 
     @Override
     public CompletionStage<Long> stamp(String prefix) {
-      return request(
-          () ->
-              values.entrySet().stream()
-                  .filter(it -> it.getKey().startsWith(prefix))
-                  .mapToLong(it -> Hashes.mixed(it.getValue().revision()))
-                  .sum());
+      return request(() ->
+          values.entrySet().stream()
+              .filter(it -> it.getKey().startsWith(prefix))
+              .mapToLong(it -> Hashes.mixed(it.getValue().revision()))
+              .sum());
     }
 
     @Override
@@ -330,22 +322,21 @@ public final class SimStore {
             return holder() == mine;
           };
       request(renewal)
-          .whenComplete(
-              (has, failure) -> {
-                if (hold != mine) {
-                  return;
-                }
-                if (failure == null && has) {
-                  heldUntil = sentAt + TTL - MARGIN;
-                  loop.after(TableBackend.LOCK_TIME.dividedBy(3), () -> renew(mine, lost));
-                  mine.complete(null);
-                } else if (held && (failure == null || loop.nanoTime() >= heldUntil)) {
-                  hold = null;
-                  lost.run();
-                } else {
-                  loop.after(POLL, () -> renew(mine, lost));
-                }
-              });
+          .whenComplete((has, failure) -> {
+            if (hold != mine) {
+              return;
+            }
+            if (failure == null && has) {
+              heldUntil = sentAt + TTL - MARGIN;
+              loop.after(TableBackend.LOCK_TIME.dividedBy(3), () -> renew(mine, lost));
+              mine.complete(null);
+            } else if (held && (failure == null || loop.nanoTime() >= heldUntil)) {
+              hold = null;
+              lost.run();
+            } else {
+              loop.after(POLL, () -> renew(mine, lost));
+            }
+          });
     }
 
     @Override

@@ -55,16 +55,15 @@ final class SimValues implements SealedValues {
     private CompletionStage<V> read() {
       return client
           .read(List.of(key.name()))
-          .thenApply(
-              found -> {
-                Value before = stored;
-                stored = found.getOrDefault(key.name(), NONE);
-                if (!Arrays.equals(stored.bytes(), before.bytes())) {
-                  view = isSealed(key) ? key.codec().empty() : key.codec().decode(stored.bytes());
-                  watchers.tell(view);
-                }
-                return view;
-              });
+          .thenApply(found -> {
+            Value before = stored;
+            stored = found.getOrDefault(key.name(), NONE);
+            if (!Arrays.equals(stored.bytes(), before.bytes())) {
+              view = isSealed(key) ? key.codec().empty() : key.codec().decode(stored.bytes());
+              watchers.tell(view);
+            }
+            return view;
+          });
     }
   }
 
@@ -95,9 +94,8 @@ final class SimValues implements SealedValues {
                 key.name(),
                 key.codec().encode(key.codec().stored(next)),
                 slot(key).stored.revision())
-            .thenCompose(
-                written ->
-                    written ? latest(key) : latest(key).thenCompose(read -> attempt(key, update)));
+            .thenCompose(written ->
+                written ? latest(key) : latest(key).thenCompose(read -> attempt(key, update)));
   }
 
   @Override

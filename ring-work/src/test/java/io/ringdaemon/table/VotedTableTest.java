@@ -115,11 +115,10 @@ class VotedTableTest extends GossipedTables {
     }
     var unused =
         busy.get(0)
-            .thenRun(
-                () -> {
-                  time.after(Duration.ofMillis(1), () -> busy.add(writer.apply(add(1))));
-                  time.after(Duration.ofMillis(3), () -> busy.add(writer.apply(add(1))));
-                });
+            .thenRun(() -> {
+              time.after(Duration.ofMillis(1), () -> busy.add(writer.apply(add(1))));
+              time.after(Duration.ofMillis(3), () -> busy.add(writer.apply(add(1))));
+            });
 
     runFor(0.1);
 

@@ -78,13 +78,12 @@ final class Candidacy implements DisposableBean {
   void beforeJoining() {
     Map<String, LeaderTask> found = new LinkedHashMap<>();
     BeanFactoryUtils.beansOfTypeIncludingAncestors(context, LeaderTask.class)
-        .forEach(
-            (name, task) -> {
-              // A task can be known by two names, and a scoped one also has a proxy.
-              if (!ScopedProxyUtils.isScopedTarget(name) && !found.containsValue(task)) {
-                found.put(name, task);
-              }
-            });
+        .forEach((name, task) -> {
+          // A task can be known by two names, and a scoped one also has a proxy.
+          if (!ScopedProxyUtils.isScopedTarget(name) && !found.containsValue(task)) {
+            found.put(name, task);
+          }
+        });
     tasks = found;
   }
 
@@ -122,10 +121,9 @@ final class Candidacy implements DisposableBean {
         || (context instanceof AbstractApplicationContext known
             && known.getApplicationListeners().stream()
                 .map(GenericApplicationListenerAdapter::new)
-                .anyMatch(
-                    listener ->
-                        listener.supportsEventType(LeadershipChangedEvent.class)
-                            && !listener.supportsEventType(ApplicationEvent.class)));
+                .anyMatch(listener ->
+                    listener.supportsEventType(LeadershipChangedEvent.class)
+                        && !listener.supportsEventType(ApplicationEvent.class)));
   }
 
   private void stand() {

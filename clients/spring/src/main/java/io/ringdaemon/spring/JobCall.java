@@ -177,19 +177,17 @@ final class JobCall {
         };
     var unused =
         decision
-            .thenAccept(
-                decided -> {
-                  if (decided instanceof Refused) {
-                    conclusion.run();
-                  } else {
-                    scheduler.execute(conclusion);
-                  }
-                })
-            .exceptionally(
-                rejected -> {
-                  giveUp("the scheduler has rejected it: " + rejected.getMessage());
-                  return null;
-                });
+            .thenAccept(decided -> {
+              if (decided instanceof Refused) {
+                conclusion.run();
+              } else {
+                scheduler.execute(conclusion);
+              }
+            })
+            .exceptionally(rejected -> {
+              giveUp("the scheduler has rejected it: " + rejected.getMessage());
+              return null;
+            });
   }
 
   /** Ends a deferred call whose method hasn't begun. A turn that it has becomes a failed run. */

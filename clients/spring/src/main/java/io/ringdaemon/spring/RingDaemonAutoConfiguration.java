@@ -69,11 +69,10 @@ public final class RingDaemonAutoConfiguration {
     String ring =
         RingDaemonProperties.text(properties.ring())
             .or(() -> RingDaemonProperties.text(environment.getProperty("spring.application.name")))
-            .orElseThrow(
-                () ->
-                    new SetupException(
-                        "The application's ring has no name.",
-                        "Set spring.application.name or ring-daemon.ring. " + Daemon.Fake.ADVICE));
+            .orElseThrow(() ->
+                new SetupException(
+                    "The application's ring has no name.",
+                    "Set spring.application.name or ring-daemon.ring. " + Daemon.Fake.ADVICE));
     return new Daemon.Real(ring, properties);
   }
 

@@ -387,11 +387,10 @@ final class JobCallsTest {
   void anInterruptReachesTheRequest() {
     start();
     FutureTask<?> call =
-        new FutureTask<>(
-            () -> {
-              context.getBean(Jobs.class).report();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          context.getBean(Jobs.class).report();
+          return null;
+        });
     Thread caller = new Thread(call);
     caller.start();
     until(() -> daemon.requests.size() == 1);
@@ -433,13 +432,12 @@ final class JobCallsTest {
     CompletableFuture<?> busy = new CompletableFuture<>();
     scheduler.execute(busy::join);
     daemon.answers.add(Answer.GRANT);
-    until(
-        () ->
-            scheduler.getScheduledThreadPoolExecutor().getQueue().stream()
-                        .filter(it -> ((Delayed) it).getDelay(TimeUnit.SECONDS) <= 0)
-                        .count()
-                    == 1
-                && scheduler.getActiveCount() == 1);
+    until(() ->
+        scheduler.getScheduledThreadPoolExecutor().getQueue().stream()
+                    .filter(it -> ((Delayed) it).getDelay(TimeUnit.SECONDS) <= 0)
+                    .count()
+                == 1
+            && scheduler.getActiveCount() == 1);
 
     CompletableFuture<?> stopped = CompletableFuture.runAsync(context::stop);
     until(() -> daemon.ends.size() == 1);

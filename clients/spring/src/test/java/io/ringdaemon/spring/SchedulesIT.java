@@ -113,12 +113,11 @@ final class SchedulesIT {
     /** The due times of the runs, by epoch. */
     SortedMap<Long, Long> dueTimes() {
       SortedMap<Long, Long> times = new TreeMap<>();
-      runs.forEach(
-          (epoch, run) -> {
-            if (run.hasNonNull("dueAt") && !run.path("unstarted").asBoolean(false)) {
-              times.put(epoch, seconds(run.path("dueAt")));
-            }
-          });
+      runs.forEach((epoch, run) -> {
+        if (run.hasNonNull("dueAt") && !run.path("unstarted").asBoolean(false)) {
+          times.put(epoch, seconds(run.path("dueAt")));
+        }
+      });
       return times;
     }
 
@@ -130,10 +129,8 @@ final class SchedulesIT {
       return skips.stream()
           .filter(
               skip -> skip.hasNonNull("firstDueAt") && !skip.path("reason").asString().isEmpty())
-          .anyMatch(
-              skip ->
-                  seconds(skip.path("firstDueAt")) <= due
-                      && due <= seconds(skip.path("lastDueAt")));
+          .anyMatch(skip ->
+              seconds(skip.path("firstDueAt")) <= due && due <= seconds(skip.path("lastDueAt")));
     }
 
     private static long seconds(JsonNode time) {

@@ -90,9 +90,8 @@ final class Service {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).timeout(SOON).build();
     return HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-        .handle(
-            (answer, failure) ->
-                failure == null ? answer.statusCode() + " " + answer.body() : failure.toString());
+        .handle((answer, failure) ->
+            failure == null ? answer.statusCode() + " " + answer.body() : failure.toString());
   }
 
   void awaitEnd() {

@@ -365,11 +365,10 @@ final class StarterTest {
         .withConfiguration(AutoConfigurations.of(RingDaemonAutoConfiguration.class))
         .withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
         .withPropertyValues("ring-daemon.fake=true")
-        .run(
-            context ->
-                assertThat(context)
-                    .hasSingleBean(Registration.class)
-                    .doesNotHaveBean("ringDaemonHealthIndicator"));
+        .run(context ->
+            assertThat(context)
+                .hasSingleBean(Registration.class)
+                .doesNotHaveBean("ringDaemonHealthIndicator"));
   }
 
   private static void assertFails(

@@ -200,22 +200,20 @@ public final class WorkQueue {
       Supplier<? extends CompletionStage<T>> request,
       CompletableFuture<T> answer) {
     state.underWay.incrementAndGet();
-    answer.whenComplete(
-        (result, failure) -> {
-          if (state.underWay.getAndDecrement() == state.lane.maxUnderWay) {
-            loop.execute(this::wake);
-          }
-        });
+    answer.whenComplete((result, failure) -> {
+      if (state.underWay.getAndDecrement() == state.lane.maxUnderWay) {
+        loop.execute(this::wake);
+      }
+    });
     CompletableFuture.completedFuture(request)
         .<T>thenCompose(Supplier::get)
-        .whenComplete(
-            (result, failure) -> {
-              if (failure == null) {
-                answer.complete(result);
-              } else {
-                answer.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((result, failure) -> {
+          if (failure == null) {
+            answer.complete(result);
+          } else {
+            answer.completeExceptionally(failure);
+          }
+        });
   }
 
   private LaneState stateOf(Ticket ticket) {

@@ -38,11 +38,10 @@ final class ClusterSearch {
     this.gossip = gossip;
     this.rings = rings;
     gossip.store().firstContact().thenRun(this::check);
-    loaded.thenRun(
-        () -> {
-          ringsLoaded = true;
-          check();
-        });
+    loaded.thenRun(() -> {
+      ringsLoaded = true;
+      check();
+    });
     poll();
   }
 

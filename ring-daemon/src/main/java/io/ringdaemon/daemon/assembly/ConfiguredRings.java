@@ -32,14 +32,12 @@ final class ConfiguredRings {
   ConfiguredRings(DaemonConfig config, Stores stores) {
     config
         .rings()
-        .forEach(
-            (name, ring) ->
-                places.put(name, stores.open(name, ring.storeKey(name), ring.kvstore())));
+        .forEach((name, ring) ->
+            places.put(name, stores.open(name, ring.storeKey(name), ring.kvstore())));
     config
         .partitionRings()
-        .forEach(
-            (name, ring) ->
-                partitionPlaces.put(name, stores.open(name, ring.storeKey(name), ring.kvstore())));
+        .forEach((name, ring) ->
+            partitionPlaces.put(name, stores.open(name, ring.storeKey(name), ring.kvstore())));
   }
 
   /** Without those of partition rings. */
@@ -57,31 +55,26 @@ final class ConfiguredRings {
   /** On the loop. */
   private Map<String, RingRuntime> rings(NodeContext node, Map<String, VoteStore.Saved> votes) {
     Map<String, RingRuntime> rings = new LinkedHashMap<>();
-    places.forEach(
-        (name, place) ->
-            rings.put(
-                name,
-                new RingRuntime(
-                    node,
-                    place,
-                    Objects.requireNonNull(node.config().rings().get(name)),
-                    false,
-                    Optional.ofNullable(votes.get(name)))));
+    places.forEach((name, place) ->
+        rings.put(
+            name,
+            new RingRuntime(
+                node,
+                place,
+                Objects.requireNonNull(node.config().rings().get(name)),
+                false,
+                Optional.ofNullable(votes.get(name)))));
     List<RingMember> members = rings.values().stream().map(RingRuntime::member).toList();
     node.gossip()
-        .ifPresent(
-            it -> {
-              it.store().listenToPeers(peer -> log(peer, members));
-              it.store().listenToLiveness(peer -> members.forEach(ring -> ring.refresh(peer)));
-              it.store()
-                  .listenToReturns(
-                      back ->
-                          members.forEach(
-                              ring -> ring.removedAgain(back.key(), back.id(), back.peer())));
-              ForgottenPeers forgotten =
-                  new ForgottenPeers(node.world().loop(), it.mesh(), members);
-              members.forEach(ring -> ring.listen(forgotten::forgetSoon));
-            });
+        .ifPresent(it -> {
+          it.store().listenToPeers(peer -> log(peer, members));
+          it.store().listenToLiveness(peer -> members.forEach(ring -> ring.refresh(peer)));
+          it.store()
+              .listenToReturns(back ->
+                  members.forEach(ring -> ring.removedAgain(back.key(), back.id(), back.peer())));
+          ForgottenPeers forgotten = new ForgottenPeers(node.world().loop(), it.mesh(), members);
+          members.forEach(ring -> ring.listen(forgotten::forgetSoon));
+        });
 
     return rings;
   }
@@ -90,12 +83,11 @@ final class ConfiguredRings {
   Map<String, PartitionRuntime> startPartitionRings(
       NodeContext node, Map<String, RingRuntime> rings) {
     Map<String, PartitionsFile> files = new LinkedHashMap<>();
-    partitionPlaces.forEach(
-        (name, place) -> {
-          if (Objects.requireNonNull(node.config().partitionRings().get(name)).register()) {
-            files.put(name, new PartitionsFile(node, place));
-          }
-        });
+    partitionPlaces.forEach((name, place) -> {
+      if (Objects.requireNonNull(node.config().partitionRings().get(name)).register()) {
+        files.put(name, new PartitionsFile(node, place));
+      }
+    });
     return node.create(() -> partitionRings(node, rings, files));
   }
 
@@ -103,13 +95,12 @@ final class ConfiguredRings {
   private Map<String, PartitionRuntime> partitionRings(
       NodeContext node, Map<String, RingRuntime> rings, Map<String, PartitionsFile> files) {
     Map<String, PartitionRuntime> partitionRings = new LinkedHashMap<>();
-    partitionPlaces.forEach(
-        (name, place) -> {
-          PartitionRingConfig options =
-              Objects.requireNonNull(node.config().partitionRings().get(name));
-          RingMember instances = Objects.requireNonNull(rings.get(options.ring())).member();
-          partitionRings.put(name, new PartitionRuntime(node, place, options, instances));
-        });
+    partitionPlaces.forEach((name, place) -> {
+      PartitionRingConfig options =
+          Objects.requireNonNull(node.config().partitionRings().get(name));
+      RingMember instances = Objects.requireNonNull(rings.get(options.ring())).member();
+      partitionRings.put(name, new PartitionRuntime(node, place, options, instances));
+    });
     files.forEach((name, file) -> Objects.requireNonNull(partitionRings.get(name)).start(file));
     return partitionRings;
   }

@@ -63,11 +63,10 @@ final class DiscoveredPartitions {
     String given = node.config().assumed(place.ring()).ring();
     Optional<RingMember> named =
         rings.stream()
-            .filter(
-                ring ->
-                    given.isEmpty()
-                        ? fits(place.key(), ring.config().key())
-                        : ring.ring().name().equals(given))
+            .filter(ring ->
+                given.isEmpty()
+                    ? fits(place.key(), ring.config().key())
+                    : ring.ring().name().equals(given))
             .findFirst();
     List<RingMember> candidates =
         named.isEmpty() && given.isEmpty() ? withOwners(value, rings) : List.of();

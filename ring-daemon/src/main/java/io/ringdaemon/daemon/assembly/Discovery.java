@@ -63,22 +63,21 @@ final class Discovery {
     inStore
         .map(StoreSearch::rings)
         .orElseGet(this::inGossip)
-        .forEach(
-            (key, kind) -> {
-              if (known.contains(key)) {
-                return;
-              }
-              if (known.size() >= MAX_FOUND) {
-                reportLimit(key);
-                return;
-              }
-              if (kind == RingKind.PARTITION_RING) {
-                addPartitionRing(key);
-              } else {
-                addRing(key, kind == RingKind.RING_WITH_LEADER);
-              }
-              known.add(key);
-            });
+        .forEach((key, kind) -> {
+          if (known.contains(key)) {
+            return;
+          }
+          if (known.size() >= MAX_FOUND) {
+            reportLimit(key);
+            return;
+          }
+          if (kind == RingKind.PARTITION_RING) {
+            addPartitionRing(key);
+          } else {
+            addRing(key, kind == RingKind.RING_WITH_LEADER);
+          }
+          known.add(key);
+        });
     partitions.values().forEach(DiscoveredPartitions::update);
   }
 
@@ -112,12 +111,11 @@ final class Discovery {
     RingRuntime ring = observe(stores.open(name, key, node.config().discovery().kvstore()), elects);
     ring.store()
         .gossip()
-        .ifPresent(
-            gossip -> {
-              gossip.listenToLiveness(ring.member()::refresh);
-              gossip.listenToReturns(
-                  back -> ring.member().removedAgain(back.key(), back.id(), back.peer()));
-            });
+        .ifPresent(gossip -> {
+          gossip.listenToLiveness(ring.member()::refresh);
+          gossip.listenToReturns(
+              back -> ring.member().removedAgain(back.key(), back.id(), back.peer()));
+        });
     ring.member().start();
     daemon.add(name, ring);
     LOG.log(

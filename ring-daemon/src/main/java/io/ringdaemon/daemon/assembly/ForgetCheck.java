@@ -69,16 +69,15 @@ final class ForgetCheck {
     long number = ++questions;
     long began = world.nanoTime();
     byte[] message =
-        written(
-            out -> {
-              out.writeByte(ASK);
-              out.writeLong(number);
-              out.writeUTF(ring);
-              out.writeInt(ids.size());
-              for (String id : ids) {
-                out.writeUTF(id);
-              }
-            });
+        written(out -> {
+          out.writeByte(ASK);
+          out.writeLong(number);
+          out.writeUTF(ring);
+          out.writeInt(ids.size());
+          for (String id : ids) {
+            out.writeUTF(id);
+          }
+        });
     Map<NodeLife, Sighting> peers = new LinkedHashMap<>();
     mesh.peers().stream()
         .filter(peer -> peer.state().reachable())
@@ -143,15 +142,14 @@ final class ForgetCheck {
     Optional<Ring> known = rings.apply(ring);
     List<String> still =
         known.map(view -> ids.stream().filter(view::hasInstance).toList()).orElse(List.of());
-    return written(
-        out -> {
-          out.writeByte(ANSWER);
-          out.writeLong(number);
-          out.writeInt(known.isEmpty() ? NO_SUCH_RING : still.size());
-          for (String id : still) {
-            out.writeUTF(id);
-          }
-        });
+    return written(out -> {
+      out.writeByte(ANSWER);
+      out.writeLong(number);
+      out.writeInt(known.isEmpty() ? NO_SUCH_RING : still.size());
+      for (String id : still) {
+        out.writeUTF(id);
+      }
+    });
   }
 
   /** What writes a message. */

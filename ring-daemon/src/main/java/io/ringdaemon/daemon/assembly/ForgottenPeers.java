@@ -66,10 +66,9 @@ final class ForgottenPeers {
                 Collectors.toMap(peer -> peer.id().name(), peer -> peer.id().life(), Math::max));
     return peers.stream()
         .filter(peer -> !peer.state().reachable() && !inRings.contains(peer.id()))
-        .filter(
-            peer ->
-                latest.getOrDefault(peer.id().name(), 0L) > peer.id().life()
-                    || (peer.state() == PeerState.DEAD && nodesInRings.contains(peer.id())))
+        .filter(peer ->
+            latest.getOrDefault(peer.id().name(), 0L) > peer.id().life()
+                || (peer.state() == PeerState.DEAD && nodesInRings.contains(peer.id())))
         .map(Peer::id)
         .toList();
   }

@@ -133,11 +133,10 @@ final class HttpCredentials {
         .tls()
         .filter(tls -> tls.expiresSoon(now))
         .map(TlsCredentials::notAfter)
-        .ifPresent(
-            end ->
-                alerts.add(
-                    "the TLS certificate of HTTP %s at %s: renew server.tls_cert_path, after init with \"ring-daemon init --renew-certificate\""
-                        .formatted(end.isBefore(now) ? "ended" : "ends", end)));
+        .ifPresent(end ->
+            alerts.add(
+                "the TLS certificate of HTTP %s at %s: renew server.tls_cert_path, after init with \"ring-daemon init --renew-certificate\""
+                    .formatted(end.isBefore(now) ? "ended" : "ends", end)));
     return alerts;
   }
 

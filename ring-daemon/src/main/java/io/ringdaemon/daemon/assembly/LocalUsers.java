@@ -74,12 +74,11 @@ final class LocalUsers implements LocalRights, Feature {
     String id = Long.toString(user);
     Optional<String> ownGroup = SocketOwners.rowOf("/etc/passwd", ":", 2, id).map(it -> it.get(3));
     return SocketOwners.rowOf("/etc/group", ":", 0, WORKERS)
-        .filter(
-            group ->
-                ownGroup.equals(Optional.of(group.get(2)))
-                    || Stream.of(group.get(3).split(",", -1))
-                        .flatMap(member -> named(member).stream())
-                        .anyMatch(member -> named(id).equals(Optional.of(member))))
+        .filter(group ->
+            ownGroup.equals(Optional.of(group.get(2)))
+                || Stream.of(group.get(3).split(",", -1))
+                    .flatMap(member -> named(member).stream())
+                    .anyMatch(member -> named(id).equals(Optional.of(member))))
         .isPresent();
   }
 

@@ -126,9 +126,8 @@ public final class Migration {
     return Stream.of(RingValue.POOLS, RingValue.ELECTIONS)
         .map(table -> TableHead.entryPrefix(table.key(place.key()).name()))
         .flatMap(prefix -> from.await(place, prefix, () -> place.store().list(prefix)).stream())
-        .flatMap(
-            key ->
-                from.cas(place, new Key<>(key, PoolCodec.INSTANCE), held -> held).pools().stream())
+        .flatMap(key ->
+            from.cas(place, new Key<>(key, PoolCodec.INSTANCE), held -> held).pools().stream())
         .map(Pool::name)
         .limit(MAX_NAMES)
         .toList();
@@ -235,22 +234,20 @@ public final class Migration {
       this.scratch = gossips ? Optional.of(scratch()) : Optional.empty();
       this.dataDir = scratch.map(folder -> DataDir.open(folder.path(), world.loop()));
       this.gossip =
-          dataDir.map(
-              dir ->
-                  Gossip.of(
-                      config,
-                      world.now().toEpochMilli(),
-                      "",
-                      machine,
-                      dir,
-                      Startup.GOSSIPED,
-                      Metrics.noop()));
+          dataDir.map(dir ->
+              Gossip.of(
+                  config,
+                  world.now().toEpochMilli(),
+                  "",
+                  machine,
+                  dir,
+                  Startup.GOSSIPED,
+                  Metrics.noop()));
       this.stores = new Stores(world, gossip.map(Gossip::store), Metrics.noop());
       config
           .rings()
-          .forEach(
-              (name, ring) ->
-                  rings.put(name, stores.open(name, ring.storeKey(name), ring.kvstore())));
+          .forEach((name, ring) ->
+              rings.put(name, stores.open(name, ring.storeKey(name), ring.kvstore())));
       gossip.ifPresent(parts -> await(() -> "gossip does not start", () -> parts.store().start()));
     }
 
@@ -321,12 +318,11 @@ public final class Migration {
 
     @Override
     public void close() {
-      gossip.ifPresent(
-          parts -> {
-            await(() -> "the last change was not sent", () -> parts.store().drained());
-            await(() -> "could not leave", () -> parts.mesh().leave());
-            var unused = parts.mesh().stop();
-          });
+      gossip.ifPresent(parts -> {
+        await(() -> "the last change was not sent", () -> parts.store().drained());
+        await(() -> "could not leave", () -> parts.mesh().leave());
+        var unused = parts.mesh().stop();
+      });
       stores.stop();
       dataDir.ifPresent(DataDir::close);
       machine.stop();

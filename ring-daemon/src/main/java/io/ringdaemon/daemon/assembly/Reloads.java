@@ -119,13 +119,12 @@ public final class Reloads {
   private void reloadRings(DaemonConfig now, boolean needsRestart) {
     rings
         .get()
-        .forEach(
-            (name, ring) -> {
-              Optional.ofNullable(now.rings().get(name)).ifPresent(ring::reload);
-              ring.restartGrace(now.restartGrace());
-              ring.needsRestart(needsRestart);
-              ring.hasProblemHooks(!now.onProblem().isEmpty());
-            });
+        .forEach((name, ring) -> {
+          Optional.ofNullable(now.rings().get(name)).ifPresent(ring::reload);
+          ring.restartGrace(now.restartGrace());
+          ring.needsRestart(needsRestart);
+          ring.hasProblemHooks(!now.onProblem().isEmpty());
+        });
   }
 
   /**
@@ -134,9 +133,8 @@ public final class Reloads {
    */
   public CompletionStage<String> refuseReload(List<String> problems) {
     refusedReload = problems.get(0);
-    problems.forEach(
-        problem ->
-            LOG.log(Level.ERROR, "The reload is refused, and nothing has changed: {0}", problem));
+    problems.forEach(problem ->
+        LOG.log(Level.ERROR, "The reload is refused, and nothing has changed: {0}", problem));
     return CompletableFuture.completedFuture(problems.get(0));
   }
 
@@ -189,13 +187,11 @@ public final class Reloads {
   Optional<Finding> refusal() {
     return Optional.of(refusedReload)
         .filter(why -> !why.isEmpty())
-        .map(
-            why ->
-                PlainProblems.critical(
-                    ProblemCode.CONFIG_NOT_APPLIED,
-                    "The last reload was refused, and the old configuration is still in use: "
-                        + why,
-                    "The next start may fail for the same reason.",
-                    "Correct it and reload again."));
+        .map(why ->
+            PlainProblems.critical(
+                ProblemCode.CONFIG_NOT_APPLIED,
+                "The last reload was refused, and the old configuration is still in use: " + why,
+                "The next start may fail for the same reason.",
+                "Correct it and reload again."));
   }
 }

@@ -34,12 +34,10 @@ enum RingKind {
     return decoded(RingCodec.INSTANCE, protobuf)
         .filter(ring -> ring.instances().stream().anyMatch(RingKind::looksLikeInstance))
         .flatMap(RingKind::of)
-        .or(
-            () ->
-                decoded(PartitionRingCodec.INSTANCE, protobuf)
-                    .filter(
-                        ring -> ring.partitions().stream().anyMatch(one -> !one.tokens().isEmpty()))
-                    .flatMap(RingKind::of));
+        .or(() ->
+            decoded(PartitionRingCodec.INSTANCE, protobuf)
+                .filter(ring -> ring.partitions().stream().anyMatch(one -> !one.tokens().isEmpty()))
+                .flatMap(RingKind::of));
   }
 
   private static boolean looksLikeInstance(InstanceDesc entry) {

@@ -128,17 +128,16 @@ final class StoreSearch implements Feature {
 
     private void proceedAfter(CompletionStage<?> request) {
       var unused =
-          request.whenComplete(
-              (done, failure) -> {
-                if (failure != null) {
-                  StoreException why = StoreException.of(failure);
-                  failures.put(prefix, why);
-                  if (why.reason() != StoreException.Reason.REFUSED) {
-                    toRead.clear(); // each would wait for its time limit
-                  }
-                }
-                next();
-              });
+          request.whenComplete((done, failure) -> {
+            if (failure != null) {
+              StoreException why = StoreException.of(failure);
+              failures.put(prefix, why);
+              if (why.reason() != StoreException.Reason.REFUSED) {
+                toRead.clear(); // each would wait for its time limit
+              }
+            }
+            next();
+          });
     }
 
     private void onKeys(List<String> keys) {
@@ -193,14 +192,13 @@ final class StoreSearch implements Feature {
       problems = findings();
       problems.stream()
           .filter(one -> !before.contains(one))
-          .forEach(
-              one ->
-                  LOG.log(
-                      System.Logger.Level.WARNING,
-                      "{0} {1} {2}",
-                      one.what(),
-                      one.effect(),
-                      one.action()));
+          .forEach(one ->
+              LOG.log(
+                  System.Logger.Level.WARNING,
+                  "{0} {1} {2}",
+                  one.what(),
+                  one.effect(),
+                  one.action()));
       loop.after(INTERVAL, () -> new Round().next());
     }
 

@@ -130,15 +130,13 @@ final class Check {
     Loop.Timer timer = world.loop().after(rule.timeout(), this::late);
     rule.probe()
         .ask(rule.timeout())
-        .whenComplete(
-            (wrong, failure) ->
-                world
-                    .loop()
-                    .execute(
-                        () -> {
-                          timer.cancel();
-                          ended(failure == null ? wrong : String.valueOf(failure.getMessage()));
-                        }));
+        .whenComplete((wrong, failure) ->
+            world
+                .loop()
+                .execute(() -> {
+                  timer.cancel();
+                  ended(failure == null ? wrong : String.valueOf(failure.getMessage()));
+                }));
   }
 
   private void late() {

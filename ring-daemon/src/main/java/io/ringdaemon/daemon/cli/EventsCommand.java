@@ -60,13 +60,12 @@ public final class EventsCommand extends ListCommand {
             .toList();
     boolean onlyRings = events.stream().allMatch(event -> KINDS.stream().noneMatch(event::has));
     var table = new Table("TIME", onlyRings ? "RING" : "NAME", "INSTANCE", "EVENT");
-    events.forEach(
-        event ->
-            table.row(
-                Table.field(event, "at"),
-                Table.field(event, KINDS.stream().filter(event::has).findFirst().orElse("ring")),
-                Table.field(event, "instanceId"),
-                Table.field(event, "text")));
+    events.forEach(event ->
+        table.row(
+            Table.field(event, "at"),
+            Table.field(event, KINDS.stream().filter(event::has).findFirst().orElse("ring")),
+            Table.field(event, "instanceId"),
+            Table.field(event, "text")));
     ObjectNode body = JsonTree.NODES.objectNode();
     body.putArray("events").addAll(events);
     return new Shown(body, table);

@@ -244,10 +244,9 @@ final class ForgetCommand extends ClientCommand {
     String reply =
         prompt
             .ask(fact + " and will rejoin immediately. Forget " + what + " anyway? [y/N] ")
-            .orElseThrow(
-                () ->
-                    new CommandFailure(
-                        ExitCode.USAGE, fact + ". Use --yes to forget " + what + " anyway."));
+            .orElseThrow(() ->
+                new CommandFailure(
+                    ExitCode.USAGE, fact + ". Use --yes to forget " + what + " anyway."));
     if (!Set.of("y", "yes").contains(reply.strip().toLowerCase(Locale.ROOT))) {
       throw new CommandFailure(ExitCode.NO, "Nothing was forgotten.");
     }
@@ -287,11 +286,10 @@ final class ForgetCommand extends ClientCommand {
           out().println("Nothing to forget. All instances are healthy.");
         }
       }
-      absent.forEach(
-          id ->
-              err()
-                  .println(
-                      Printable.text("ring-daemon: There's no instance \"" + id + "\"" + where())));
+      absent.forEach(id ->
+          err()
+              .println(
+                  Printable.text("ring-daemon: There's no instance \"" + id + "\"" + where())));
       return absent.isEmpty() ? ExitCode.OK : ExitCode.NO;
     }
 

@@ -274,14 +274,13 @@ public final class Main extends CliCommand {
   static String commands(Help help) {
     var text = new StringBuilder();
     help.subcommands()
-        .forEach(
-            (name, command) -> {
-              String heading = headingBefore(name);
-              text.append(heading.isEmpty() ? "" : "%n%s%n".formatted(heading))
-                  .append("  %-12s".formatted(name))
-                  .append(command.commandSpec().usageMessage().description()[0])
-                  .append(System.lineSeparator());
-            });
+        .forEach((name, command) -> {
+          String heading = headingBefore(name);
+          text.append(heading.isEmpty() ? "" : "%n%s%n".formatted(heading))
+              .append("  %-12s".formatted(name))
+              .append(command.commandSpec().usageMessage().description()[0])
+              .append(System.lineSeparator());
+        });
     return text.toString();
   }
 

@@ -81,12 +81,11 @@ final class MigrateCommand extends CliCommand {
 
   private static StoreSpec store(String text, String option) {
     return StoreSpec.parse(text)
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    ExitCode.USAGE,
-                    "Invalid %s \"%s\": use memberlist, etcd or consul, optionally with an address such as etcd://HOST:PORT."
-                        .formatted(option, text)));
+        .orElseThrow(() ->
+            new CommandFailure(
+                ExitCode.USAGE,
+                "Invalid %s \"%s\": use memberlist, etcd or consul, optionally with an address such as etcd://HOST:PORT."
+                    .formatted(option, text)));
   }
 
   private DaemonConfig moved(

@@ -93,14 +93,13 @@ final class PartitionCommand extends ClientCommand {
       }
       daemon.change("PUT", ring + "/partitions/" + number, change).orFail();
     }
-    added.ifPresent(
-        id ->
-            daemon
-                .change(
-                    "PUT",
-                    owner(ring, id),
-                    JsonTree.NODES.objectNode().put("partition", Integer.parseInt(number)))
-                .orFail());
+    added.ifPresent(id ->
+        daemon
+            .change(
+                "PUT",
+                owner(ring, id),
+                JsonTree.NODES.objectNode().put("partition", Integer.parseInt(number)))
+            .orFail());
     if (remove) {
       daemon.change("DELETE", ring + "/partitions/" + number, null).orFail();
     }

@@ -138,9 +138,8 @@ final class ResignCommand extends ClientCommand {
     String path = "/api/v1/elections/" + PercentEncoding.encode(election);
     String id =
         candidateThatIs("stuck", daemon, path)
-            .orElseThrow(
-                () ->
-                    new CommandFailure(ExitCode.NO, "The leader isn't stuck. Leave out --force."));
+            .orElseThrow(() ->
+                new CommandFailure(ExitCode.NO, "The leader isn't stuck. Leave out --force."));
     daemon
         .change("POST", path + "/candidates/" + PercentEncoding.encode(id) + "/evict", null)
         .orFail();

@@ -69,15 +69,13 @@ final class RingFile {
       Ticker ticker) {
     RingTemplate text =
         new RingTemplate(
-            template.orElseThrow(
-                () ->
-                    new CommandFailure(
-                        ExitCode.USAGE, "--exec, --hold and --min-members need --template.")),
+            template.orElseThrow(() ->
+                new CommandFailure(
+                    ExitCode.USAGE, "--exec, --hold and --min-members need --template.")),
             GoDuration.parse(hold.orElse("10s"))
-                .orElseThrow(
-                    () ->
-                        new CommandFailure(
-                            ExitCode.USAGE, "Invalid --hold: use a duration such as 30s.")),
+                .orElseThrow(() ->
+                    new CommandFailure(
+                        ExitCode.USAGE, "Invalid --hold: use a duration such as 30s.")),
             minMembers);
     for (String trouble = "";
         !command.out().checkError();

@@ -123,15 +123,14 @@ final class RingTemplate {
   /** A valid id is its own name. Others get a number if their name is taken. */
   private void nameMembers() {
     Set<String> taken = new HashSet<>(members.keySet());
-    members.forEach(
-        (id, member) -> {
-          String valid = NOT_IN_NAME.matcher(id).replaceAll("_");
-          String name = valid;
-          for (int number = 2; !valid.equals(id) && !taken.add(name); number++) {
-            name = valid + "-" + number;
-          }
-          member.put("name", name);
-        });
+    members.forEach((id, member) -> {
+      String valid = NOT_IN_NAME.matcher(id).replaceAll("_");
+      String name = valid;
+      for (int number = 2; !valid.equals(id) && !taken.add(name); number++) {
+        name = valid + "-" + number;
+      }
+      member.put("name", name);
+    });
   }
 
   private void follow(JsonNode ring, long nanoTime) {
@@ -146,15 +145,14 @@ final class RingTemplate {
           && Table.field(instance, "status").matches("healthy|suspect")) {
         HostPort.parse(Table.field(instance, "address"))
             .filter(at -> at.port() > 0)
-            .ifPresent(
-                at ->
-                    live.put(
-                        Table.field(instance, "id"),
-                        ((ObjectNode) instance.deepCopy())
-                            .put("host", at.host())
-                            .put("hostIsName", at.hasName())
-                            .put("port", at.port())
-                            .put("weight", instance.at("/registration/weight").asInt(1))));
+            .ifPresent(at ->
+                live.put(
+                    Table.field(instance, "id"),
+                    ((ObjectNode) instance.deepCopy())
+                        .put("host", at.host())
+                        .put("hostIsName", at.hasName())
+                        .put("port", at.port())
+                        .put("weight", instance.at("/registration/weight").asInt(1))));
       }
     }
     Set<String> ids = new HashSet<>(live.keySet());

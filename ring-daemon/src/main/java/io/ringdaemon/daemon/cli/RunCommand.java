@@ -129,14 +129,13 @@ final class RunCommand extends CliCommand {
     DaemonConfig resolved = moved.isEmpty() ? written : configuration.get();
     ConfigCheck.refuseUnstartable(resolved);
     LogSetup.start(resolved.server().logLevel(), resolved.server().logFormat());
-    moved.ifPresent(
-        address ->
-            System.getLogger("io.ringdaemon")
-                .log(
-                    System.Logger.Level.WARNING,
-                    "This host no longer has the address {0}; using {1}. Update the configuration.",
-                    address.configured(),
-                    address.actual()));
+    moved.ifPresent(address ->
+        System.getLogger("io.ringdaemon")
+            .log(
+                System.Logger.Level.WARNING,
+                "This host no longer has the address {0}; using {1}. Update the configuration.",
+                address.configured(),
+                address.actual()));
     var stop = new StopOnSignal(System.getenv(), !resolved.restartGrace().isZero());
     stop.watch();
     var reload = new ReloadOnSignal(configuration, resolved);

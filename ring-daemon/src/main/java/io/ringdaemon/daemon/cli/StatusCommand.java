@@ -65,11 +65,9 @@ final class StatusCommand extends ClientCommand {
     if (json()) {
       printJson(answer.body());
     } else {
-      hooks.forEach(
-          it ->
-              out()
-                  .println(
-                      Printable.text(Table.field(it, "hook") + ": " + Table.field(it, "answer"))));
+      hooks.forEach(it ->
+          out()
+              .println(Printable.text(Table.field(it, "hook") + ": " + Table.field(it, "answer"))));
     }
     return hooks.valueStream().allMatch(it -> it.path("ok").asBoolean(false))
         ? ExitCode.OK

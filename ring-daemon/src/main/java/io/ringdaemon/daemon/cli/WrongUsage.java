@@ -60,16 +60,14 @@ final class WrongUsage {
   private static Optional<String> meant(ParameterException wrong) {
     CommandLine command = wrong.getCommandLine();
     return unmatched(wrong)
-        .flatMap(
-            word -> {
-              boolean option = word.startsWith("-");
-              if (option && !command.getSubcommands().isEmpty()) {
-                return Optional.empty();
-              }
-              String name = option ? word.split("=", 2)[0] : word;
-              return NearMiss.of(
-                  name, option ? options(command) : command.getSubcommands().keySet());
-            });
+        .flatMap(word -> {
+          boolean option = word.startsWith("-");
+          if (option && !command.getSubcommands().isEmpty()) {
+            return Optional.empty();
+          }
+          String name = option ? word.split("=", 2)[0] : word;
+          return NearMiss.of(name, option ? options(command) : command.getSubcommands().keySet());
+        });
   }
 
   private static Optional<String> unmatched(ParameterException wrong) {

@@ -65,12 +65,11 @@ public record ConfigChange(DaemonConfig effective, List<String> taken, List<Stri
     }
     running
         .rings()
-        .forEach(
-            (name, ring) -> {
-              if ((hasVoters(ring) || voting.contains(name)) && hasVoters(next.rings().get(name))) {
-                now.add("rings." + name + ".leader_election.voters");
-              }
-            });
+        .forEach((name, ring) -> {
+          if ((hasVoters(ring) || voting.contains(name)) && hasVoters(next.rings().get(name))) {
+            now.add("rings." + name + ".leader_election.voters");
+          }
+        });
     var taken = new ArrayList<String>();
     var left = new ArrayList<String>();
     ObjectNode tree = ConfigMapper.tree(running);

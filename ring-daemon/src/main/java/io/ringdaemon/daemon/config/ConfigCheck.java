@@ -51,18 +51,15 @@ public final class ConfigCheck {
   private static void addStores(DaemonConfig config, List<String> problems) {
     config
         .rings()
-        .forEach(
-            (name, ring) ->
-                addStore(
-                    "rings." + name + ".kvstore.", ring.kvstore(), ring.storeKey(name), problems));
+        .forEach((name, ring) ->
+            addStore("rings." + name + ".kvstore.", ring.kvstore(), ring.storeKey(name), problems));
     config
         .partitionRings()
-        .forEach(
-            (name, ring) -> {
-              String path = "partition_rings." + name + ".";
-              addStore(path + "kvstore.", ring.kvstore(), ring.storeKey(name), problems);
-              addUnownable(path, config, ring, problems);
-            });
+        .forEach((name, ring) -> {
+          String path = "partition_rings." + name + ".";
+          addStore(path + "kvstore.", ring.kvstore(), ring.storeKey(name), problems);
+          addUnownable(path, config, ring, problems);
+        });
   }
 
   private static void addUnownable(
@@ -143,11 +140,10 @@ public final class ConfigCheck {
     kvstore
         .tlsFiles()
         .filter(file -> !Files.isReadable(file))
-        .forEach(
-            file ->
-                problems.add(
-                    "%s: %s: no such file, or it may not be read"
-                        .formatted(path.substring(0, path.length() - 1), file)));
+        .forEach(file ->
+            problems.add(
+                "%s: %s: no such file, or it may not be read"
+                    .formatted(path.substring(0, path.length() - 1), file)));
     if (used.contains(Store.CONSUL) && key.startsWith("/")) {
       problems.add(path + "prefix: keys in Consul don't begin with a slash: leave it out");
     }
@@ -270,15 +266,14 @@ public final class ConfigCheck {
     gossip.joinMembers().stream()
         .filter(seed -> !HostPort.isLoopback(MemberlistConfig.seedHost(seed).orElseThrow()))
         .findFirst()
-        .ifPresent(
-            seed ->
-                problems.add(
-                    "memberlist.join_members: "
-                        + seed
-                        + " can't reach back to gossip on "
-                        + gossip.bindAddr()
-                        + ": bind to an address of this host, --bind=ADDRESS:"
-                        + gossip.bindPort()
-                        + " with TLS, keys, or --set memberlist.allow_insecure=true"));
+        .ifPresent(seed ->
+            problems.add(
+                "memberlist.join_members: "
+                    + seed
+                    + " can't reach back to gossip on "
+                    + gossip.bindAddr()
+                    + ": bind to an address of this host, --bind=ADDRESS:"
+                    + gossip.bindPort()
+                    + " with TLS, keys, or --set memberlist.allow_insecure=true"));
   }
 }

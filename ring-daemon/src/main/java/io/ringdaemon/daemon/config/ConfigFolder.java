@@ -41,10 +41,8 @@ public record ConfigFolder(Path path) {
   private List<Path> named(String ending) {
     try (Stream<Path> all = Files.list(path)) {
       List<Path> files =
-          all.filter(
-                  it ->
-                      it.toFile().getName().endsWith(ending)
-                          && !it.toFile().getName().startsWith("."))
+          all.filter(it ->
+                  it.toFile().getName().endsWith(ending) && !it.toFile().getName().startsWith("."))
               .limit(MAX_FILES + 1)
               .sorted()
               .toList();
@@ -72,16 +70,14 @@ public record ConfigFolder(Path path) {
     try {
       return expected
           .filter(it -> read.filter(it::isSameAs).isEmpty())
-          .flatMap(
-              it ->
-                  warning(
-                      it.files(),
-                      "Add --config.dir=%s to the daemon's command, and restart it."
-                          .formatted(it.path)))
-          .or(
-              () ->
-                  read.flatMap(
-                      it -> warning(it.named(".yml"), "End their names with .yaml, and reload.")));
+          .flatMap(it ->
+              warning(
+                  it.files(),
+                  "Add --config.dir=%s to the daemon's command, and restart it."
+                      .formatted(it.path)))
+          .or(() ->
+              read.flatMap(
+                  it -> warning(it.named(".yml"), "End their names with .yaml, and reload.")));
     } catch (ConfigException unreadable) {
       return Optional.empty(); // if the daemon needs that folder, a reload or a start says so
     }

@@ -41,15 +41,14 @@ public final class ConfigText {
     }
     config
         .partitionRings()
-        .forEach(
-            (name, ring) -> {
-              ObjectNode usual = Defaults.partitionRingOptions();
-              RingConfig instances = Objects.requireNonNull(config.rings().get(ring.ring()));
-              usual.set("kvstore", ConfigMapper.tree(instances.kvstore()));
-              difference
-                  .withObjectProperty("partition_rings")
-                  .set(name, difference(ConfigMapper.tree(ring), usual));
-            });
+        .forEach((name, ring) -> {
+          ObjectNode usual = Defaults.partitionRingOptions();
+          RingConfig instances = Objects.requireNonNull(config.rings().get(ring.ring()));
+          usual.set("kvstore", ConfigMapper.tree(instances.kvstore()));
+          difference
+              .withObjectProperty("partition_rings")
+              .set(name, difference(ConfigMapper.tree(ring), usual));
+        });
     return difference;
   }
 
@@ -67,18 +66,17 @@ public final class ConfigText {
 
   private static ObjectNode difference(ObjectNode from, ObjectNode defaults) {
     ObjectNode difference = ConfigMapper.emptyNode();
-    from.forEachEntry(
-        (name, value) -> {
-          JsonNode usual = defaults.get(name);
-          if (value instanceof ObjectNode inner && usual instanceof ObjectNode usualInner) {
-            ObjectNode below = difference(inner, usualInner);
-            if (!below.isEmpty()) {
-              difference.set(name, below);
-            }
-          } else if (!same(value, usual)) {
-            difference.set(name, value);
-          }
-        });
+    from.forEachEntry((name, value) -> {
+      JsonNode usual = defaults.get(name);
+      if (value instanceof ObjectNode inner && usual instanceof ObjectNode usualInner) {
+        ObjectNode below = difference(inner, usualInner);
+        if (!below.isEmpty()) {
+          difference.set(name, below);
+        }
+      } else if (!same(value, usual)) {
+        difference.set(name, value);
+      }
+    });
     return difference;
   }
 }

@@ -132,10 +132,8 @@ final class ConfigTree {
     for (String section : Defaults.namedSections()) {
       if (whole.get(section) instanceof ObjectNode entries) {
         List.copyOf(entries.propertyNames())
-            .forEach(
-                name ->
-                    entries.set(
-                        name, completed(entries.path(name), Defaults.elementOptions(section))));
+            .forEach(name ->
+                entries.set(name, completed(entries.path(name), Defaults.elementOptions(section))));
       }
     }
     return whole;
@@ -209,13 +207,12 @@ final class ConfigTree {
   }
 
   private static void merge(ObjectNode into, ObjectNode from) {
-    from.forEachEntry(
-        (name, value) -> {
-          if (value instanceof ObjectNode inner && into.get(name) instanceof ObjectNode outer) {
-            merge(outer, inner);
-          } else if (!value.isNull() || !into.has(name)) {
-            into.set(name, value.deepCopy());
-          }
-        });
+    from.forEachEntry((name, value) -> {
+      if (value instanceof ObjectNode inner && into.get(name) instanceof ObjectNode outer) {
+        merge(outer, inner);
+      } else if (!value.isNull() || !into.has(name)) {
+        into.set(name, value.deepCopy());
+      }
+    });
   }
 }

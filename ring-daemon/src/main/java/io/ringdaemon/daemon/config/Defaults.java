@@ -86,11 +86,10 @@ public final class Defaults {
   /** The sections of features that have entries by name, and none by default. */
   static List<String> namedSections() {
     return OPTIONS.propertyNames().stream()
-        .filter(
-            name ->
-                OPTIONS.path(name).isObject()
-                    && OPTIONS.path(name).isEmpty()
-                    && !name.equals("partition_rings"))
+        .filter(name ->
+            OPTIONS.path(name).isObject()
+                && OPTIONS.path(name).isEmpty()
+                && !name.equals("partition_rings"))
         .toList();
   }
 

@@ -40,12 +40,11 @@ public final class DevMode {
       defaults.put(List.of("rings", ring, "replication_factor"), "1");
     }
     List<String> sets = new ArrayList<>(given.sets());
-    defaults.forEach(
-        (path, value) -> {
-          if (!Layer.anySets(layers, path)) {
-            sets.add('"' + String.join("\".\"", path) + "\"=" + value);
-          }
-        });
+    defaults.forEach((path, value) -> {
+      if (!Layer.anySets(layers, path)) {
+        sets.add('"' + String.join("\".\"", path) + "\"=" + value);
+      }
+    });
     return new ConfigSources(given.file(), given.folder(), given.expandEnv(), sets, given.flags());
   }
 

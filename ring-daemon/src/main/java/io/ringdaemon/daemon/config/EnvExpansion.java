@@ -150,13 +150,12 @@ final class EnvExpansion {
     boolean any = read.isMissingNode();
     if (exact instanceof ObjectNode map && (any || hasNames(read, map))) {
       ObjectNode resolved = ConfigMapper.emptyNode();
-      map.forEachEntry(
-          (key, value) -> {
-            JsonNode below = read.path(resolve(key));
-            boolean bracketed = SECRETS.contains(key) && below.isContainer();
-            JsonNode missing = JsonNodeFactory.instance.missingNode();
-            resolved.set(resolve(key), resolve(value, bracketed ? missing : below));
-          });
+      map.forEachEntry((key, value) -> {
+        JsonNode below = read.path(resolve(key));
+        boolean bracketed = SECRETS.contains(key) && below.isContainer();
+        JsonNode missing = JsonNodeFactory.instance.missingNode();
+        resolved.set(resolve(key), resolve(value, bracketed ? missing : below));
+      });
       return resolved;
     }
     if (exact instanceof ArrayNode list

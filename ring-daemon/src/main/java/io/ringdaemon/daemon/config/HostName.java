@@ -15,10 +15,9 @@ public final class HostName {
 
   static String read() {
     return find()
-        .orElseThrow(
-            () ->
-                new ConfigException(
-                    "node_name: this host has no name: give one with --node-name=NAME"));
+        .orElseThrow(() ->
+            new ConfigException(
+                "node_name: this host has no name: give one with --node-name=NAME"));
   }
 
   /** Empty if this host has no name. */

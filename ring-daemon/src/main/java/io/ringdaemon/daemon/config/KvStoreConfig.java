@@ -61,13 +61,12 @@ public record KvStoreConfig(Store store, String prefix, Etcd etcd, Consul consul
   /** The stores and which ones of their kind, to see whether two rings share one. */
   List<String> places() {
     return used().stream()
-        .map(
-            one ->
-                switch (one) {
-                  case ETCD -> one + " " + etcd.endpoints();
-                  case CONSUL -> one + " " + consul.host();
-                  default -> one.toString();
-                })
+        .map(one ->
+            switch (one) {
+              case ETCD -> one + " " + etcd.endpoints();
+              case CONSUL -> one + " " + consul.host();
+              default -> one.toString();
+            })
         .toList();
   }
 

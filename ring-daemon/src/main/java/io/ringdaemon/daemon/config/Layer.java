@@ -52,11 +52,10 @@ record Layer(ObjectNode options, Origins origins, boolean appends) {
   /** The options that have a value. Each hook and each check counts as one. */
   List<JsonPointer> values() {
     return leaves(options, JsonPointer.empty())
-        .flatMap(
-            it ->
-                isAppended(it)
-                    ? IntStream.range(0, options.at(it).size()).mapToObj(it::appendIndex)
-                    : Stream.of(it))
+        .flatMap(it ->
+            isAppended(it)
+                ? IntStream.range(0, options.at(it).size()).mapToObj(it::appendIndex)
+                : Stream.of(it))
         .toList();
   }
 

@@ -23,12 +23,11 @@ public record LocksConfig(boolean enabled, String ring, boolean strong) implemen
   /** The rings that can have locks. */
   public static List<String> possibleRings(DaemonConfig whole) {
     return whole.rings().keySet().stream()
-        .filter(
-            name -> {
-              List<String> problems = new ArrayList<>();
-              new LocksConfig(true, name, false).check(whole, problems);
-              return problems.isEmpty();
-            })
+        .filter(name -> {
+          List<String> problems = new ArrayList<>();
+          new LocksConfig(true, name, false).check(whole, problems);
+          return problems.isEmpty();
+        })
         .toList();
   }
 

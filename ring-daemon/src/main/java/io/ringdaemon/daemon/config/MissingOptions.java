@@ -62,12 +62,11 @@ public final class MissingOptions {
       case "rings" ->
           rings.stream()
               .filter(any -> mayMeet)
-              .map(
-                  name ->
-                      option.below(
-                          Layer.anySets(layers, List.of("rings", name))
-                              ? List.of("rings", name)
-                              : ADMIN_RING));
+              .map(name ->
+                  option.below(
+                      Layer.anySets(layers, List.of("rings", name))
+                          ? List.of("rings", name)
+                          : ADMIN_RING));
       case "memberlist" -> rings.stream().limit(1).map(any -> option);
       default -> Stream.of(option);
     };

@@ -19,25 +19,18 @@ record NeededFile(String option, Path path, boolean program) {
     read("memberlist", config.memberlist().protection().files().stream(), all);
     config
         .rings()
-        .forEach(
-            (name, ring) -> {
-              String at = "rings." + name;
-              read(at + ".kvstore", ring.kvstore().files(), all);
-              run(at + ".checks", ring.checks().stream().map(CheckConfig::exec), all);
-              hooks(
-                  at + ".leader_election.on_leader_start",
-                  ring.leaderElection().onLeaderStart(),
-                  all);
-              hooks(
-                  at + ".leader_election.on_leader_stop",
-                  ring.leaderElection().onLeaderStop(),
-                  all);
-            });
+        .forEach((name, ring) -> {
+          String at = "rings." + name;
+          read(at + ".kvstore", ring.kvstore().files(), all);
+          run(at + ".checks", ring.checks().stream().map(CheckConfig::exec), all);
+          hooks(
+              at + ".leader_election.on_leader_start", ring.leaderElection().onLeaderStart(), all);
+          hooks(at + ".leader_election.on_leader_stop", ring.leaderElection().onLeaderStop(), all);
+        });
     config
         .partitionRings()
-        .forEach(
-            (name, ring) ->
-                read("partition_rings." + name + ".kvstore", ring.kvstore().files(), all));
+        .forEach((name, ring) ->
+            read("partition_rings." + name + ".kvstore", ring.kvstore().files(), all));
     if (config.discoverRings()) {
       read("discovery.kvstore", config.discovery().kvstore().files(), all);
     }

@@ -80,15 +80,12 @@ public record NewAddress(String configured, String actual) {
     options.put(List.of("server", "http_listen_address"), config.server().httpListenAddress());
     config
         .rings()
-        .forEach(
-            (name, ring) ->
-                options.put(List.of("rings", name, "instance_addr"), ring.instanceAddr()));
+        .forEach((name, ring) ->
+            options.put(List.of("rings", name, "instance_addr"), ring.instanceAddr()));
     options.values().removeIf(value -> !value.equals(configured));
     return options.keySet().stream()
-        .map(
-            path ->
-                Layer.of(
-                    path, JsonNodeFactory.instance.stringNode(actual), "this host's new address"))
+        .map(path ->
+            Layer.of(path, JsonNodeFactory.instance.stringNode(actual), "this host's new address"))
         .toList();
   }
 }

@@ -39,18 +39,15 @@ final class Origins {
   Origins shifted(JsonPointer list, int count) {
     Origins shifted = new Origins();
     String prefix = list + "/";
-    byPath.forEach(
-        (path, origin) -> {
-          if (path.toString().startsWith(prefix)) {
-            JsonPointer element =
-                JsonPointer.compile(path.toString().substring(prefix.length() - 1));
-            shifted.put(
-                list.appendIndex(element.getMatchingIndex() + count).append(element.tail()),
-                origin);
-          } else {
-            shifted.put(path, origin);
-          }
-        });
+    byPath.forEach((path, origin) -> {
+      if (path.toString().startsWith(prefix)) {
+        JsonPointer element = JsonPointer.compile(path.toString().substring(prefix.length() - 1));
+        shifted.put(
+            list.appendIndex(element.getMatchingIndex() + count).append(element.tail()), origin);
+      } else {
+        shifted.put(path, origin);
+      }
+    });
     return shifted;
   }
 

@@ -37,17 +37,16 @@ public final class Redaction {
   /** {@code text} with every URL in it reduced to scheme, host and port. */
   public static String urls(String text) {
     return URL.matcher(text)
-        .replaceAll(
-            url -> {
-              String rest = url.group(3);
-              String shown =
-                  rest.contains("@") // then the host may come after it
-                      ? url.group(1) + Secret.HIDDEN
-                      : url.group(1)
-                          + url.group(2)
-                          + (rest.isEmpty() || rest.equals("/") ? rest : "/" + Secret.HIDDEN);
-              return Matcher.quoteReplacement(shown);
-            });
+        .replaceAll(url -> {
+          String rest = url.group(3);
+          String shown =
+              rest.contains("@") // then the host may come after it
+                  ? url.group(1) + Secret.HIDDEN
+                  : url.group(1)
+                      + url.group(2)
+                      + (rest.isEmpty() || rest.equals("/") ? rest : "/" + Secret.HIDDEN);
+          return Matcher.quoteReplacement(shown);
+        });
   }
 
   /**
@@ -74,11 +73,10 @@ public final class Redaction {
   private static String without(Stream<String> texts, String answer) {
     List<String> secrets =
         texts
-            .flatMap(
-                text ->
-                    Stream.concat(
-                        Stream.of(text),
-                        Stream.of(text.split("[/&=:@?;\\s'\"]")).filter(TOKEN.asMatchPredicate())))
+            .flatMap(text ->
+                Stream.concat(
+                    Stream.of(text),
+                    Stream.of(text.split("[/&=:@?;\\s'\"]")).filter(TOKEN.asMatchPredicate())))
             .sorted(Comparator.comparingInt(String::length).reversed())
             .toList();
     String shown = answer;

@@ -33,10 +33,9 @@ public record SharedOptions(
   /** Empty without that ring. */
   public static Optional<SharedOptions> of(DaemonConfig config) {
     return Optional.ofNullable(config.rings().get("default"))
-        .map(
-            ring ->
-                new SharedOptions(
-                    ring.keyHash().function(), ring.replicas(), ring.leaderElection().voters()));
+        .map(ring ->
+            new SharedOptions(
+                ring.keyHash().function(), ring.replicas(), ring.leaderElection().voters()));
   }
 
   /** With the settings that a daemon uses, which it may have taken from the other hosts. */
@@ -73,12 +72,11 @@ public record SharedOptions(
     List<String> voters = words[2].isEmpty() ? List.of() : List.of(words[2].split(",", -1));
     return HashFunction.named(words[0])
         .filter(hash -> voters.stream().allMatch(voter -> voter.matches("[\\w.:\\[\\]-]{1,255}")))
-        .map(
-            hash ->
-                new SharedOptions(
-                    hash,
-                    Integer.parseInt(words[1]),
-                    voters,
-                    words.length > 3 && (" " + words[3]).startsWith(SIGN_IN)));
+        .map(hash ->
+            new SharedOptions(
+                hash,
+                Integer.parseInt(words[1]),
+                voters,
+                words.length > 3 && (" " + words[3]).startsWith(SIGN_IN)));
   }
 }

@@ -39,10 +39,8 @@ public record ShorthandFlags(
     bind.ifPresent(
         at -> layers.addAll(address("--bind=", at, "memberlist", "bind_addr", "bind_port")));
     advertise.ifPresent(at -> layers.addAll(advertised(at)));
-    http.ifPresent(
-        at ->
-            layers.addAll(
-                address("--http=", at, "server", "http_listen_address", "http_listen_port")));
+    http.ifPresent(at ->
+        layers.addAll(address("--http=", at, "server", "http_listen_address", "http_listen_port")));
     if (!join.isEmpty()) {
       ArrayNode seeds = NODES.arrayNode();
       join.forEach(seeds::add);
@@ -71,10 +69,9 @@ public record ShorthandFlags(
     String origin = flag + text;
     HostPort address =
         HostPort.parse(HostPort.address(text))
-            .orElseThrow(
-                () ->
-                    new ConfigException(
-                        origin + ": expected HOST:PORT, as in " + flag + "127.0.0.1:7946"));
+            .orElseThrow(() ->
+                new ConfigException(
+                    origin + ": expected HOST:PORT, as in " + flag + "127.0.0.1:7946"));
     JsonNode number = NODES.numberNode(address.port());
     return List.of(
         text(origin, address.host(), block, host), Layer.of(List.of(block, port), number, origin));

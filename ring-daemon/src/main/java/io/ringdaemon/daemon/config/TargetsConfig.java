@@ -22,20 +22,18 @@ public record TargetsConfig(String ring, List<String> files, List<String> urls, 
   public TargetsConfig {
     files = List.copyOf(files);
     urls = List.copyOf(urls);
-    files.forEach(
-        file ->
-            InvalidSetting.unless(
-                FILE.matcher(file).matches(),
-                "files",
-                file,
-                "files that end in .json, .yml or .yaml, with * only in the last part"));
-    urls.forEach(
-        url ->
-            InvalidSetting.unless(
-                URL.matcher(url).matches(),
-                "urls",
-                url,
-                "http://HOST… or https://HOST…, without a password"));
+    files.forEach(file ->
+        InvalidSetting.unless(
+            FILE.matcher(file).matches(),
+            "files",
+            file,
+            "files that end in .json, .yml or .yaml, with * only in the last part"));
+    urls.forEach(url ->
+        InvalidSetting.unless(
+            URL.matcher(url).matches(),
+            "urls",
+            url,
+            "http://HOST… or https://HOST…, without a password"));
     InvalidSetting.unless(
         key.matches("address|host|label:\\S+"), "key", key, "address, host or label:NAME");
   }

@@ -118,11 +118,10 @@ public abstract class ClientCommand extends CliCommand {
    * come and go with their processes, and must not change what an operator's command means.
    */
   protected final String ringToChange(DaemonClient daemon, Optional<String> name) {
-    return name.orElseGet(
-        () -> {
-          List<String> ofDaemons = ringsOfDaemons(daemon);
-          return only("ring", ofDaemons.isEmpty() ? ringNames(daemon) : ofDaemons);
-        });
+    return name.orElseGet(() -> {
+      List<String> ofDaemons = ringsOfDaemons(daemon);
+      return only("ring", ofDaemons.isEmpty() ? ringNames(daemon) : ofDaemons);
+    });
   }
 
   /** The names of the rings that aren't rings of applications. */

@@ -36,11 +36,10 @@ public final class ClientOptions {
   private static Duration duration(String text) {
     return GoDuration.parse(text)
         .filter(time -> time.compareTo(MAX_TIMEOUT) <= 0 && time.toMillis() > 0)
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    ExitCode.USAGE,
-                    "Invalid --request-timeout \"%s\": use a duration from 1ms to 1h, such as 30s."
-                        .formatted(Printable.text(text))));
+        .orElseThrow(() ->
+            new CommandFailure(
+                ExitCode.USAGE,
+                "Invalid --request-timeout \"%s\": use a duration from 1ms to 1h, such as 30s."
+                    .formatted(Printable.text(text))));
   }
 }

@@ -145,14 +145,13 @@ public final class DaemonOptions {
   private static String password(String name) {
     return variable(PASSWORD)
         .or(() -> Prompt.secret("Password of " + name + ": ").map(String::new))
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    ExitCode.USAGE,
-                    "Can't ask for the password of "
-                        + name
-                        + " without a terminal. Set "
-                        + PASSWORD
-                        + "."));
+        .orElseThrow(() ->
+            new CommandFailure(
+                ExitCode.USAGE,
+                "Can't ask for the password of "
+                    + name
+                    + " without a terminal. Set "
+                    + PASSWORD
+                    + "."));
   }
 }

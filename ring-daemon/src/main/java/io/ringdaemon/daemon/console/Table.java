@@ -73,11 +73,10 @@ public final class Table {
   private int[] widths(int[] shown, int most) {
     int[] widths =
         Arrays.stream(shown)
-            .map(
-                c ->
-                    Math.max(
-                        header.get(c).length(),
-                        rows.stream().mapToInt(row -> row.get(c).length()).max().orElse(0)))
+            .map(c ->
+                Math.max(
+                    header.get(c).length(),
+                    rows.stream().mapToInt(row -> row.get(c).length()).max().orElse(0)))
             .toArray();
     int excess = Arrays.stream(widths).sum() + GAP.length() * (widths.length - 1) - most;
     for (; excess > 0; excess--) {

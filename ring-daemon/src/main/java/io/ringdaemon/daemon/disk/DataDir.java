@@ -243,11 +243,10 @@ public final class DataDir implements AutoCloseable {
 
   /** Runs after the writes that are waiting. */
   CompletionStage<?> run(Step step) {
-    return onDisk(
-        () -> {
-          step.run();
-          return Optional.empty();
-        });
+    return onDisk(() -> {
+      step.run();
+      return Optional.empty();
+    });
   }
 
   /** Reads between two writes, so that a snapshot and its log fit together. Blocks. */
@@ -385,11 +384,10 @@ public final class DataDir implements AutoCloseable {
   }
 
   private void endOnLoop(Runnable completion) {
-    loop.execute(
-        () -> {
-          progressListeners.forEach(Runnable::run);
-          completion.run();
-        });
+    loop.execute(() -> {
+      progressListeners.forEach(Runnable::run);
+      completion.run();
+    });
   }
 
   /** Whether a text consists of whole lines, without the characters that damage leaves. */

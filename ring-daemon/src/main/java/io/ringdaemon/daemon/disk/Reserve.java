@@ -48,13 +48,12 @@ public final class Reserve {
   void renew() {
     if (released) {
       var unused =
-          dir.run(
-              () -> {
-                if (Files.getFileStore(file.getParent()).getUsableSpace() >= ROOM) {
-                  fill();
-                  released = false;
-                }
-              });
+          dir.run(() -> {
+            if (Files.getFileStore(file.getParent()).getUsableSpace() >= ROOM) {
+              fill();
+              released = false;
+            }
+          });
     }
   }
 

@@ -52,14 +52,13 @@ public final class TokensFile implements TokenStore {
   @Override
   public CompletionStage<Optional<SavedInstance>> load() {
     return dir.read(file)
-        .thenCompose(
-            text -> {
-              try {
-                return CompletableFuture.completedFuture(text.map(TokensFile::parse));
-              } catch (RuntimeException corrupt) {
-                return CompletableFuture.failedFuture(putAside());
-              }
-            });
+        .thenCompose(text -> {
+          try {
+            return CompletableFuture.completedFuture(text.map(TokensFile::parse));
+          } catch (RuntimeException corrupt) {
+            return CompletableFuture.failedFuture(putAside());
+          }
+        });
   }
 
   static SavedInstance parse(String text) {

@@ -262,13 +262,12 @@ public final class ValueFile<V> {
   public CompletionStage<Void> sync() {
     CompletableFuture<Void> sync = attemptSync().toCompletableFuture();
     waitingSyncs.add(sync);
-    return sync.whenComplete(
-        (done, failed) -> {
-          waitingSyncs.removeIf(CompletableFuture::isDone);
-          if (failed != null) {
-            dir.onFailedSync();
-          }
-        });
+    return sync.whenComplete((done, failed) -> {
+      waitingSyncs.removeIf(CompletableFuture::isDone);
+      if (failed != null) {
+        dir.onFailedSync();
+      }
+    });
   }
 
   private CompletionStage<Void> attemptSync() {
@@ -277,11 +276,10 @@ public final class ValueFile<V> {
     }
     boolean isWritten = value == null || (!unsaved && failure.isEmpty());
     return (isWritten ? lastWrite : writeLatest())
-        .exceptionallyCompose(
-            failed -> {
-              reserve.ifPresent(Reserve::release);
-              return writeLatest();
-            });
+        .exceptionallyCompose(failed -> {
+          reserve.ifPresent(Reserve::release);
+          return writeLatest();
+        });
   }
 
   private CompletionStage<Void> writeLatest() {
@@ -308,12 +306,11 @@ public final class ValueFile<V> {
   public CompletionStage<Void> flush(Supplier<V> latest) {
     replace(latest);
     return write(latest)
-        .whenComplete(
-            (done, failed) -> {
-              if (failed != null) {
-                reserve.ifPresent(Reserve::release);
-              }
-            });
+        .whenComplete((done, failed) -> {
+          if (failed != null) {
+            reserve.ifPresent(Reserve::release);
+          }
+        });
   }
 
   private void replace(Supplier<V> latest) {
@@ -329,11 +326,10 @@ public final class ValueFile<V> {
     if (latest != null && unsaved) {
       var unused =
           write(latest)
-              .whenComplete(
-                  (done, failed) ->
-                      world
-                          .loop()
-                          .after(MIN_PAUSE.plusMillis(lastSize / BYTES_PER_MILLI), this::write));
+              .whenComplete((done, failed) ->
+                  world
+                      .loop()
+                      .after(MIN_PAUSE.plusMillis(lastSize / BYTES_PER_MILLI), this::write));
     }
   }
 
@@ -348,15 +344,14 @@ public final class ValueFile<V> {
     }
     lastWrite =
         dir.writeBy(file, () -> writeNow(latest.get(), next, isLast))
-            .whenComplete(
-                (done, failed) -> {
-                  hangs = false;
-                  if (--openWrites == 0) {
-                    dir.stopListeningToProgress(onProgress);
-                    hangTimer.cancel();
-                  }
-                  failure = failed == null ? "" : Failures.message(failed);
-                });
+            .whenComplete((done, failed) -> {
+              hangs = false;
+              if (--openWrites == 0) {
+                dir.stopListeningToProgress(onProgress);
+                hangTimer.cancel();
+              }
+              failure = failed == null ? "" : Failures.message(failed);
+            });
     return lastWrite;
   }
 
@@ -423,11 +418,10 @@ public final class ValueFile<V> {
                 log.seal();
                 Files.setLastModifiedTime(file, now);
               })
-          .exceptionally(
-              failed -> {
-                failure = Failures.message(failed);
-                return null;
-              });
+          .exceptionally(failed -> {
+            failure = Failures.message(failed);
+            return null;
+          });
     } else if (value != null) {
       needsSnapshot.set(true);
       save(value);

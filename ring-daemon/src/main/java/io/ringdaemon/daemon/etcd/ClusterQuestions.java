@@ -90,10 +90,8 @@ final class ClusterQuestions {
     Optional<EtcdGuard> using =
         guardsOf(question)
             .filter(it -> it.trust().ids().own() != ClusterTrust.NONE && !it.hasLostHistory())
-            .filter(
-                it ->
-                    question.cluster == ClusterTrust.NONE
-                        || question.cluster == it.trust().ids().own())
+            .filter(it ->
+                question.cluster == ClusterTrust.NONE || question.cluster == it.trust().ids().own())
             .findFirst();
     if (using.isEmpty()) {
       others.send(to, ANSWER, question.words(), silence, ClusterTrust.NONE, 0, 0);

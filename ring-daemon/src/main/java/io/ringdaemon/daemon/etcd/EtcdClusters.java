@@ -196,17 +196,16 @@ public final class EtcdClusters {
       return CompletableFuture.completedFuture(null);
     }
     List<String> lines = new ArrayList<>(List.of(labelLine));
-    now.forEach(
-        (ring, it) -> {
-          linesOf(ring, it).forEach(lines::add);
-          if (!saveFailed && !it.ids().equals(saved.getOrDefault(ring, Saved.NOTHING).ids())) {
-            LOG.log(
-                Level.INFO,
-                "This cluster of etcd is the store. id={0} ring={1}",
-                ClusterTrust.text(it.ids().own()),
-                ring);
-          }
-        });
+    now.forEach((ring, it) -> {
+      linesOf(ring, it).forEach(lines::add);
+      if (!saveFailed && !it.ids().equals(saved.getOrDefault(ring, Saved.NOTHING).ids())) {
+        LOG.log(
+            Level.INFO,
+            "This cluster of etcd is the store. id={0} ring={1}",
+            ClusterTrust.text(it.ids().own()),
+            ring);
+      }
+    });
     saved = now;
     savedAt = world.nanoTime();
     return file.write(lines).whenComplete((done, failure) -> onSaved(Optional.ofNullable(failure)));

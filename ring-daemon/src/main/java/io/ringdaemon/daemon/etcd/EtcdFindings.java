@@ -28,15 +28,14 @@ final class EtcdFindings {
     Map<String, ClusterTrust.Header> strangers = trust.strangers();
     String each =
         strangers.entrySet().stream()
-            .map(
-                it ->
-                    "%s has the cluster ID %s%s"
-                        .formatted(
-                            it.getKey(),
-                            ClusterTrust.text(it.getValue().cluster()),
-                            it.getValue().cluster() == own
-                                ? " of the store, but lacks its latest changes"
-                                : ""))
+            .map(it ->
+                "%s has the cluster ID %s%s"
+                    .formatted(
+                        it.getKey(),
+                        ClusterTrust.text(it.getValue().cluster()),
+                        it.getValue().cluster() == own
+                            ? " of the store, but lacks its latest changes"
+                            : ""))
             .collect(Collectors.joining(", "));
     return own == ClusterTrust.NONE
             || strangers.values().stream().allMatch(it -> it.cluster() == own)

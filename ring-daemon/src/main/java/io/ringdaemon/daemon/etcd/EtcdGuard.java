@@ -299,12 +299,9 @@ public final class EtcdGuard {
         others.running().stream().map(it -> it.id().name()).collect(Collectors.toSet());
     return others.members().stream()
         .filter(it -> !opinionOf(it).equals(Optional.of(Opinion.AGREES)))
-        .filter(
-            it ->
-                running.contains(it)
-                    || Optional.ofNullable(reports.get(it))
-                        .filter(Report::hasDisagreed)
-                        .isPresent())
+        .filter(it ->
+            running.contains(it)
+                || Optional.ofNullable(reports.get(it)).filter(Report::hasDisagreed).isPresent())
         .toList();
   }
 

@@ -53,10 +53,9 @@ enum EndReason {
         || (isRing && instances.isEmpty())
         || now.rings().stream()
             .flatMap(ring -> ring.ring().instances().stream())
-            .anyMatch(
-                it ->
-                    !it.health().down()
-                        && (it.host().equals(subject) || (isRing && instances.contains(it.id()))));
+            .anyMatch(it ->
+                !it.health().down()
+                    && (it.host().equals(subject) || (isRing && instances.contains(it.id()))));
   }
 
   /** As in the event. */

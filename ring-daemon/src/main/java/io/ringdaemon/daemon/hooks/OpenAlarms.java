@@ -81,15 +81,14 @@ final class OpenAlarms {
     return Stream.of(ProblemCode.values())
         .filter(it -> it.word().equals(line.code))
         .map(it -> new Finding(it, level, "", line.what, "", ""))
-        .map(
-            it ->
-                new ProblemReport(
-                    line.subject,
-                    it,
-                    ProblemReport.Text.of(it),
-                    true,
-                    new TreeSet<>(line.kinds),
-                    new TreeSet<>(Objects.requireNonNullElse(line.hosts, List.of()))));
+        .map(it ->
+            new ProblemReport(
+                line.subject,
+                it,
+                ProblemReport.Text.of(it),
+                true,
+                new TreeSet<>(line.kinds),
+                new TreeSet<>(Objects.requireNonNullElse(line.hosts, List.of()))));
   }
 
   /** Writes them if they have changed, or the last write has failed. */

@@ -111,9 +111,8 @@ record ProblemEvent(ObjectNode body, Map<String, String> environment) {
     body.put("node", node.name()).put("text", text).put("time", node.now().toString());
 
     Map<String, String> environment = new HashMap<>();
-    VARIABLES.forEach(
-        it ->
-            environment.put("PROBLEM_" + it.toUpperCase(Locale.ROOT), body.path(it).asString("")));
+    VARIABLES.forEach(it ->
+        environment.put("PROBLEM_" + it.toUpperCase(Locale.ROOT), body.path(it).asString("")));
     return new ProblemEvent(body, environment);
   }
 
@@ -214,11 +213,10 @@ record ProblemEvent(ObjectNode body, Map<String, String> environment) {
 
   private static List<String> awayHosts(List<ProblemReport> problems, Snapshot now) {
     return problems.stream()
-        .flatMap(
-            it ->
-                it.hosts().isEmpty()
-                    ? Stream.of(it.subject())
-                    : EndReason.missingHosts(it, now).stream())
+        .flatMap(it ->
+            it.hosts().isEmpty()
+                ? Stream.of(it.subject())
+                : EndReason.missingHosts(it, now).stream())
         .distinct()
         .toList();
   }

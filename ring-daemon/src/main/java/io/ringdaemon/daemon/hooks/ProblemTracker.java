@@ -186,17 +186,16 @@ final class ProblemTracker {
     debt = debt.compareTo(elapsed) > 0 ? debt.minus(elapsed) : Duration.ZERO;
     Map<ProblemReport.Key, ProblemReport> unknown = new LinkedHashMap<>();
     present.forEach(report -> unknown.put(report.key(), report));
-    alarms.forEach(
-        (key, alarm) -> {
-          ProblemReport report = unknown.remove(key);
-          alarm.isListed = report != null;
-          if (report != null) {
-            see(alarm, report, elapsed);
-          } else {
-            alarm.changed = Duration.ZERO;
-            alarm.gone = mayStillExist(alarm, isHidden) ? Duration.ZERO : alarm.gone.plus(elapsed);
-          }
-        });
+    alarms.forEach((key, alarm) -> {
+      ProblemReport report = unknown.remove(key);
+      alarm.isListed = report != null;
+      if (report != null) {
+        see(alarm, report, elapsed);
+      } else {
+        alarm.changed = Duration.ZERO;
+        alarm.gone = mayStillExist(alarm, isHidden) ? Duration.ZERO : alarm.gone.plus(elapsed);
+      }
+    });
     alarms.values().removeIf(Alarm::canBeForgotten);
     admit(unknown.values());
   }

@@ -83,11 +83,10 @@ final class Sender {
       Optional.ofNullable(timers.remove(outbox)).ifPresent(it -> it.cancel(false));
       outbox
           .nextChange()
-          .ifPresent(
-              at -> {
-                Duration delay = Duration.ofNanos(Math.max(0, at - now));
-                timers.put(outbox, threads.after(delay, () -> advance(outbox)));
-              });
+          .ifPresent(at -> {
+            Duration delay = Duration.ofNanos(Math.max(0, at - now));
+            timers.put(outbox, threads.after(delay, () -> advance(outbox)));
+          });
     }
     expired.forEach(it -> it.result().complete(notSent));
     if (!request.isEmpty()) {
@@ -106,14 +105,13 @@ final class Sender {
     unused =
         call.thenApply(answer -> request.result(answer, clock.instant()))
             .exceptionally(cancelled -> new Result(Result.Kind.CUT_SHORT, ""))
-            .thenAccept(
-                result -> {
-                  synchronized (this) {
-                    outbox.onAnswer(hook, result, now());
-                  }
-                  entries.forEach(it -> it.result().complete(result));
-                  advance(outbox);
-                });
+            .thenAccept(result -> {
+              synchronized (this) {
+                outbox.onAnswer(hook, result, now());
+              }
+              entries.forEach(it -> it.result().complete(result));
+              advance(outbox);
+            });
   }
 
   /** An exception becomes the answer, because the outbox would otherwise wait for ever. */

@@ -81,11 +81,10 @@ record Webhook(Optional<Chat> chat, HttpUrl url, String body) {
   /** Whether these events fit into one message, a line each. Only chats get such messages. */
   static boolean canJoin(HookConfig hook, List<ObjectNode> events) {
     return Chat.of(hook)
-        .filter(
-            chat ->
-                chat.isDiscord()
-                    ? escaped(lines(events)).length() <= MAX_DISCORD_TEXT
-                    : lines(events).length() <= MAX_JOINED_TEXT)
+        .filter(chat ->
+            chat.isDiscord()
+                ? escaped(lines(events)).length() <= MAX_DISCORD_TEXT
+                : lines(events).length() <= MAX_JOINED_TEXT)
         .filter(chat -> message(chat, events).toString().getBytes(UTF_8).length <= MAX_JOINED_BYTES)
         .isPresent();
   }

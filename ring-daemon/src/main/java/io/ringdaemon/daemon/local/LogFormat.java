@@ -106,16 +106,15 @@ public enum LogFormat {
     json.append(json.length() > 1 ? "," : "").append('"').append(name).append("\":\"");
     (value == null ? "" : value)
         .chars()
-        .forEach(
-            c -> {
-              if (c == '"' || c == '\\') {
-                json.append('\\').append((char) c);
-              } else if (c < 32) {
-                json.append(String.format(Locale.ROOT, "\\u%04x", c));
-              } else {
-                json.append((char) c);
-              }
-            });
+        .forEach(c -> {
+          if (c == '"' || c == '\\') {
+            json.append('\\').append((char) c);
+          } else if (c < 32) {
+            json.append(String.format(Locale.ROOT, "\\u%04x", c));
+          } else {
+            json.append((char) c);
+          }
+        });
     json.append('"');
   }
 }

@@ -33,13 +33,11 @@ public final class PortOwner {
         .filter(row -> row.length > INODE && row[REMOTE_ADDRESS].endsWith(":0000"))
         .filter(row -> row[LOCAL_ADDRESS].endsWith(":%04X".formatted(port)))
         .findFirst()
-        .map(
-            row ->
-                process(row[INODE])
-                    .orElseGet(
-                        () ->
-                            "a program of the user %s; \"sudo ss -tulpn sport = :%d\" names it"
-                                .formatted(SocketOwners.nameOf(Long.parseLong(row[USER])), port)))
+        .map(row ->
+            process(row[INODE])
+                .orElseGet(() ->
+                    "a program of the user %s; \"sudo ss -tulpn sport = :%d\" names it"
+                        .formatted(SocketOwners.nameOf(Long.parseLong(row[USER])), port)))
         .map(owner -> "Port " + port + " is used by " + Printable.text(owner));
   }
 
@@ -47,10 +45,9 @@ public final class PortOwner {
     return ProcessHandle.allProcesses()
         .map(process -> PROC.resolve(Long.toString(process.pid())))
         .filter(folder -> hasOpen(folder, Path.of("socket:[" + inode + "]")))
-        .flatMap(
-            folder ->
-                lines(folder.resolve("comm"))
-                    .map(name -> name + " (process " + folder.getFileName() + ")"))
+        .flatMap(folder ->
+            lines(folder.resolve("comm"))
+                .map(name -> name + " (process " + folder.getFileName() + ")"))
         .findFirst();
   }
 

@@ -90,20 +90,19 @@ public record Gossip(PeerMesh mesh, GossipKvStore store) {
     }
     boolean replaced = !removed.isEmpty() && removed.size() == running.joinMembers().size();
     return mesh.secure(next.clusterLabel(), next.security())
-        .thenRun(
-            () -> {
-              if (added.isEmpty()) {
-                return;
-              }
-              if (replaced && mesh.peers().stream().anyMatch(peer -> peer.state().reachable())) {
-                LOG.log(
-                    Level.WARNING,
-                    "New seeds are used only after a restart, because they may belong to another cluster. seeds={0}",
-                    String.join(",", added));
-              } else {
-                var unused = mesh.join(added);
-              }
-            });
+        .thenRun(() -> {
+          if (added.isEmpty()) {
+            return;
+          }
+          if (replaced && mesh.peers().stream().anyMatch(peer -> peer.state().reachable())) {
+            LOG.log(
+                Level.WARNING,
+                "New seeds are used only after a restart, because they may belong to another cluster. seeds={0}",
+                String.join(",", added));
+          } else {
+            var unused = mesh.join(added);
+          }
+        });
   }
 
   /** Problems with peers and the time, one line each. Any thread. */
@@ -120,13 +119,12 @@ public record Gossip(PeerMesh mesh, GossipKvStore store) {
                 .filter(it -> needsSeeds || !it.startsWith(Problems.NO_SEED))
                 .map(PlainProblems::ofGossip),
             store.clockWarnings().stream()
-                .map(
-                    text ->
-                        PlainProblems.critical(
-                            ProblemCode.CLOCK_WRONG,
-                            text,
-                            "Dates and epochs can be wrong.",
-                            "Check time synchronization (chronyc tracking, timedatectl).")))
+                .map(text ->
+                    PlainProblems.critical(
+                        ProblemCode.CLOCK_WRONG,
+                        text,
+                        "Dates and epochs can be wrong.",
+                        "Check time synchronization (chronyc tracking, timedatectl).")))
         .toList();
   }
 }

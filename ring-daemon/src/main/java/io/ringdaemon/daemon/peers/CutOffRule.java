@@ -138,10 +138,9 @@ final class CutOffRule {
         && own != Fitness.NONE
         && others.stream()
             .filter(it -> it.reached() && it.state() == MeshState.CONNECTED)
-            .noneMatch(
-                it ->
-                    it.fitness() == own
-                        ? it.node().name().compareTo(self) < 0
-                        : it.fitness().compareTo(own) > 0);
+            .noneMatch(it ->
+                it.fitness() == own
+                    ? it.node().name().compareTo(self) < 0
+                    : it.fitness().compareTo(own) > 0);
   }
 }

@@ -94,11 +94,10 @@ final class LostStoreReports {
     List<String> names =
         peers()
             .map(Peer::id)
-            .filter(
-                it ->
-                    Optional.ofNullable(entries.get(it.name()))
-                        .filter(entry -> entry.withoutStore() == it.life())
-                        .isPresent())
+            .filter(it ->
+                Optional.ofNullable(entries.get(it.name()))
+                    .filter(entry -> entry.withoutStore() == it.life())
+                    .isPresent())
             .map(NodeLife::name)
             .toList();
     return names.isEmpty()

@@ -104,12 +104,11 @@ public final class StorePeers {
     this.nextExchange = now;
     this.keysFineAt = now;
     // A daemon that returns from a restart is ACTIVE with its first write, before the next tick.
-    member.listen(
-        () -> {
-          if (cutOff.isEmpty()) {
-            world.loop().execute(this::check);
-          }
-        });
+    member.listen(() -> {
+      if (cutOff.isEmpty()) {
+        world.loop().execute(this::check);
+      }
+    });
     world.loop().execute(this::tick);
   }
 
@@ -218,13 +217,12 @@ public final class StorePeers {
       Map<String, Entry> entries, List<RunningDaemon> running, Set<String> reached) {
     Set<String> runs = running.stream().map(it -> it.node().name()).collect(Collectors.toSet());
     List<Dialer.Target> targets = new ArrayList<>();
-    entries.forEach(
-        (name, entry) -> {
-          boolean mayRun = runs.contains(name) || entry.instance().isEmpty();
-          if (mayRun && !reached.contains(name) && !name.equals(self)) {
-            targets.add(new Dialer.Target(name, entry.address(), runs.contains(name)));
-          }
-        });
+    entries.forEach((name, entry) -> {
+      boolean mayRun = runs.contains(name) || entry.instance().isEmpty();
+      if (mayRun && !reached.contains(name) && !name.equals(self)) {
+        targets.add(new Dialer.Target(name, entry.address(), runs.contains(name)));
+      }
+    });
     return targets;
   }
 
@@ -278,10 +276,9 @@ public final class StorePeers {
                 .isPresent();
     return inRing
         && addresses.stream()
-            .allMatch(
-                it ->
-                    it.trouble().isEmpty()
-                        && own.map(entry -> entry.equals(it.entries().get(self))).orElse(true));
+            .allMatch(it ->
+                it.trouble().isEmpty()
+                    && own.map(entry -> entry.equals(it.entries().get(self))).orElse(true));
   }
 
   /** Of the daemons that reach each other, the one with the lowest name removes keys. */

@@ -158,16 +158,15 @@ final class StoredAddresses {
     removals++;
     var unused =
         map.remove(node)
-            .whenComplete(
-                (done, failure) -> {
-                  removals--;
-                  if (failure != null) {
-                    LOG.log(
-                        Level.WARNING,
-                        "A gossip address can''t be removed, and is tried again later: {1}. node={0}",
-                        node,
-                        Printable.text(String.valueOf(Failures.unwrapped(failure).getMessage())));
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              removals--;
+              if (failure != null) {
+                LOG.log(
+                    Level.WARNING,
+                    "A gossip address can''t be removed, and is tried again later: {1}. node={0}",
+                    node,
+                    Printable.text(String.valueOf(Failures.unwrapped(failure).getMessage())));
+              }
+            });
   }
 }

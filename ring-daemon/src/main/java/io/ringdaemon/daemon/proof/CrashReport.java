@@ -41,21 +41,20 @@ public record CrashReport(String subject, Supplier<CompletionStage<Boolean>> att
         CompletableFuture.completedStage(attempt)
             .thenCompose(Supplier::get)
             .exceptionally(noLeader -> false)
-            .thenAccept(
-                decided -> {
-                  if (decided) {
-                    LOG.log(
-                        Level.WARNING,
-                        "The process of " + shown + " has died, and its work has ended.");
-                  } else if (number < MAX_ATTEMPTS) {
-                    timer.accept(RETRY_PAUSE, () -> send(timer, number + 1));
-                  } else {
-                    LOG.log(
-                        Level.WARNING,
-                        "No leader has heard that the work of "
-                            + shown
-                            + " has ended, so its lease decides.");
-                  }
-                });
+            .thenAccept(decided -> {
+              if (decided) {
+                LOG.log(
+                    Level.WARNING,
+                    "The process of " + shown + " has died, and its work has ended.");
+              } else if (number < MAX_ATTEMPTS) {
+                timer.accept(RETRY_PAUSE, () -> send(timer, number + 1));
+              } else {
+                LOG.log(
+                    Level.WARNING,
+                    "No leader has heard that the work of "
+                        + shown
+                        + " has ended, so its lease decides.");
+              }
+            });
   }
 }

@@ -81,13 +81,12 @@ public final class ApplicationRings {
     this.node = node;
     this.restartGrace = node.config().restartGrace();
     this.registrar = node.gossip().map(gossip -> registrar(node, gossip.store()));
-    registrar.ifPresent(
-        it -> {
-          GossipKvStore store = node.gossip().orElseThrow().store();
-          it.listen(this::add);
-          store.listenToLiveness(it::refresh);
-          store.listenToUnwatchedKeys(it::onKey);
-        });
+    registrar.ifPresent(it -> {
+      GossipKvStore store = node.gossip().orElseThrow().store();
+      it.listen(this::add);
+      store.listenToLiveness(it::refresh);
+      store.listenToUnwatchedKeys(it::onKey);
+    });
   }
 
   private static Registrar registrar(NodeContext node, GossipKvStore store) {
@@ -110,13 +109,12 @@ public final class ApplicationRings {
     var polls =
         new LongPolls<String, RingStatus>(node.world().loop(), node.answers(), () -> status(ring));
     rings.put(name, new Followed(ring, polls));
-    ring.listen(
-        () -> {
-          if (ring.stopped()) {
-            rings.remove(name);
-          }
-          polls.wake(List.of(name));
-        });
+    ring.listen(() -> {
+      if (ring.stopped()) {
+        rings.remove(name);
+      }
+      polls.wake(List.of(name));
+    });
   }
 
   /** On the loop. */
@@ -144,10 +142,9 @@ public final class ApplicationRings {
     Optional<Long> epochBefore = before.flatMap(Announced::leader).map(Leadership.Leader::epoch);
     now.flatMap(Announced::leader)
         .filter(leader -> !epochBefore.equals(Optional.of(leader.epoch())))
-        .ifPresent(
-            leader ->
-                ring.note(
-                    "leader", leader.instanceId(), "is the leader, with epoch " + leader.epoch()));
+        .ifPresent(leader ->
+            ring.note(
+                "leader", leader.instanceId(), "is the leader, with epoch " + leader.epoch()));
     ring.announce();
   }
 
@@ -165,12 +162,11 @@ public final class ApplicationRings {
     return leaders
         .orElseThrow()
         .resign(name, resign.epoch())
-        .thenApply(
-            failure ->
-                failure
-                    .map(why -> Result.<Effect>refused(version, why))
-                    .orElseGet(
-                        () -> Result.done(version, Effect.of(RingDesc.EMPTY, LeaderRecord.EMPTY))));
+        .thenApply(failure ->
+            failure
+                .map(why -> Result.<Effect>refused(version, why))
+                .orElseGet(
+                    () -> Result.done(version, Effect.of(RingDesc.EMPTY, LeaderRecord.EMPTY))));
   }
 
   /** Empty without gossip. It must be used on the loop. */

@@ -87,10 +87,9 @@ final class LeadPrograms {
             .flatMap(it -> it.leaderAt(now))
             .flatMap(it -> ring.instance(it.instanceId()))
             .filter(leader -> !waiting.isEmpty() && !hasProgram(leader))
-            .map(
-                leader ->
-                    gap.filter(it -> it.leader.id().equals(leader.id()))
-                        .orElseGet(() -> new Gap(leader, now)));
+            .map(leader ->
+                gap.filter(it -> it.leader.id().equals(leader.id()))
+                    .orElseGet(() -> new Gap(leader, now)));
     problem =
         gap.filter(it -> now - it.since >= PATIENCE.toNanos())
             .map(it -> finding(it.leader.host(), waiting));

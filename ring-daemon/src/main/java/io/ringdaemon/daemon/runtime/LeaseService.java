@@ -143,13 +143,12 @@ public final class LeaseService {
     writing = true;
     store
         .cas(key, held -> held.withEnded(ended))
-        .whenComplete(
-            (held, failure) -> {
-              writing = false;
-              if (failure == null) {
-                check(); // after a failure, the timer tries again
-              }
-            });
+        .whenComplete((held, failure) -> {
+          writing = false;
+          if (failure == null) {
+            check(); // after a failure, the timer tries again
+          }
+        });
   }
 
   /** This node leaves. Completes when no lease is left; they expire by themselves. */

@@ -44,18 +44,17 @@ public final class LongPolls<S, T> {
   /** Answers at once if the subject has {@code changed} already. A client that goes must cancel. */
   public CompletableFuture<T> ask(S subject, BooleanSupplier changed, Duration wait) {
     CompletableFuture<T> answer = new CompletableFuture<>();
-    answers.execute(
-        () -> {
-          if (wait.isZero() || changed.getAsBoolean()) {
-            answer.complete(state.get());
-          } else {
-            begin(subject, wait, answer);
-            if (changed.getAsBoolean()) { // meanwhile, and wake() may have seen nobody waiting
-              remove(subject, answer);
-              answer.complete(state.get());
-            }
-          }
-        });
+    answers.execute(() -> {
+      if (wait.isZero() || changed.getAsBoolean()) {
+        answer.complete(state.get());
+      } else {
+        begin(subject, wait, answer);
+        if (changed.getAsBoolean()) { // meanwhile, and wake() may have seen nobody waiting
+          remove(subject, answer);
+          answer.complete(state.get());
+        }
+      }
+    });
     return answer;
   }
 
@@ -64,13 +63,12 @@ public final class LongPolls<S, T> {
     ScheduledFuture<?> timer =
         answers.schedule(() -> expire(subject, answer), wait.toNanos(), TimeUnit.NANOSECONDS);
     var unused =
-        answer.whenComplete(
-            (done, cancelled) -> {
-              timer.cancel(false);
-              if (cancelled != null) {
-                answers.execute(() -> remove(subject, answer));
-              }
-            });
+        answer.whenComplete((done, cancelled) -> {
+          timer.cancel(false);
+          if (cancelled != null) {
+            answers.execute(() -> remove(subject, answer));
+          }
+        });
   }
 
   /** By way of the loop: a client must notice when its daemon stands still. */

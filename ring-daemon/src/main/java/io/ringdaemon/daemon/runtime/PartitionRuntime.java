@@ -122,10 +122,9 @@ public final class PartitionRuntime {
                     .formatted(doubt.get(), Wording.setDiscovered(store.ring(), "ring=NAME"))))
         : member
             .change(change, terms.id(), terms.baseVersions(), terms.actor())
-            .thenCompose(
-                result ->
-                    file.map(it -> it.onceSaved(result, member))
-                        .orElseGet(() -> CompletableFuture.completedStage(result)));
+            .thenCompose(result ->
+                file.map(it -> it.onceSaved(result, member))
+                    .orElseGet(() -> CompletableFuture.completedStage(result)));
   }
 
   private Optional<String> whyItMayRun(String id) {

@@ -75,14 +75,13 @@ public final class PartitionsFile {
         store
             .store()
             .cas(key, held -> restored(held, member))
-            .whenComplete(
-                (value, failure) -> {
-                  if (failure != null) {
-                    world.loop().after(RETRY, () -> restore(member));
-                  } else if (!stopped) {
-                    follow(member, value);
-                  }
-                });
+            .whenComplete((value, failure) -> {
+              if (failure != null) {
+                world.loop().after(RETRY, () -> restore(member));
+              } else if (!stopped) {
+                follow(member, value);
+              }
+            });
   }
 
   private PartitionRingDesc restored(PartitionRingDesc held, PartitionMember member) {
@@ -142,13 +141,12 @@ public final class PartitionsFile {
     }
     save(member);
     return file.sync()
-        .handle(
-            (done, failure) ->
-                failure == null
-                    ? result
-                    : Result.unknown(
-                        result.version(),
-                        "this daemon can't write to its data_dir: " + Failures.message(failure)));
+        .handle((done, failure) ->
+            failure == null
+                ? result
+                : Result.unknown(
+                    result.version(),
+                    "this daemon can't write to its data_dir: " + Failures.message(failure)));
   }
 
   /** Why the last write failed; empty if it didn't. Any thread. */

@@ -159,10 +159,8 @@ sealed interface RingMode {
         return Optional.empty();
       }
       return node.gossip()
-          .map(
-              it ->
-                  new StorePeers.Node(
-                      node.world(), node.self(), node.config(), it.mesh(), it.store()))
+          .map(it ->
+              new StorePeers.Node(node.world(), node.self(), node.config(), it.mesh(), it.store()))
           .map(it -> new StorePeers(it, store.store(), store.remotes(), member));
     }
   }

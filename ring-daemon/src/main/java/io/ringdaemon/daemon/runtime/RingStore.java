@@ -302,11 +302,10 @@ public record RingStore(
       var unused =
           multi
               .use(Stores.settings(next))
-              .exceptionally(
-                  failure -> {
-                    LOG.log(Level.WARNING, "A ring keeps its stores: {1}. ring={0}", ring, failure);
-                    return null;
-                  });
+              .exceptionally(failure -> {
+                LOG.log(Level.WARNING, "A ring keeps its stores: {1}. ring={0}", ring, failure);
+                return null;
+              });
     }
   }
 }

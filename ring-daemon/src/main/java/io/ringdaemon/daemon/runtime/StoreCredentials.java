@@ -106,17 +106,16 @@ public final class StoreCredentials {
   public List<Finding> findings() {
     return watched.stream()
         .filter(files -> !files.failure().isEmpty())
-        .map(
-            files ->
-                new Finding(
-                    ProblemCode.CREDENTIALS_AT_RISK,
-                    Finding.Level.WARNING,
-                    "credentials",
-                    Wording.stop(
-                        "The new credentials for %s can't be used: %s"
-                            .formatted(files.value().name(), files.failure())),
-                    "Those from before stay in use, until they expire or the daemon restarts.",
-                    "Correct the file. It is read again within a second."))
+        .map(files ->
+            new Finding(
+                ProblemCode.CREDENTIALS_AT_RISK,
+                Finding.Level.WARNING,
+                "credentials",
+                Wording.stop(
+                    "The new credentials for %s can't be used: %s"
+                        .formatted(files.value().name(), files.failure())),
+                "Those from before stay in use, until they expire or the daemon restarts.",
+                "Correct the file. It is read again within a second."))
         .toList();
   }
 

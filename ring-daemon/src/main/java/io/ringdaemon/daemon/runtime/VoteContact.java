@@ -132,11 +132,10 @@ final class VoteContact {
     Address own = ownAddress();
     node.threads()
         .each("own-address")
-        .execute(
-            () -> {
-              boolean connected = canConnect(own);
-              node.world().loop().execute(() -> onDialed(connected));
-            });
+        .execute(() -> {
+          boolean connected = canConnect(own);
+          node.world().loop().execute(() -> onDialed(connected));
+        });
   }
 
   private void onDialed(boolean connected) {

@@ -143,11 +143,8 @@ public final class Voters {
     return new VoterList(
         configured.stream()
             .map(text -> HostPort.parse(text).orElse(new HostPort(text, port)))
-            .map(
-                it ->
-                    Address.literal(it.host(), it.port())
-                        .map(Address::toString)
-                        .orElse(it.toString()))
+            .map(it ->
+                Address.literal(it.host(), it.port()).map(Address::toString).orElse(it.toString()))
             .toList());
   }
 
@@ -192,22 +189,18 @@ public final class Voters {
    * While a name has no address, the last ones are used: an outage of DNS must not end the lead.
    */
   private void lookUp(HostPort voter) {
-    lookupThreads.execute(
-        () -> {
-          List<String> found =
-              HostDialer.addresses(voter.host()).stream()
-                  .map(
-                      ip ->
-                          Address.of(
-                                  ip.getHostAddress().equals(OWN_NAME) ? own.ip() : ip,
-                                  voter.port())
-                              .toString())
-                  .toList();
-          if (!found.isEmpty()) {
-            resolved.put(voter.toString(), found);
-          }
-          world.loop().after(LOOK_UP, () -> lookUpAgain(voter));
-        });
+    lookupThreads.execute(() -> {
+      List<String> found =
+          HostDialer.addresses(voter.host()).stream()
+              .map(ip ->
+                  Address.of(ip.getHostAddress().equals(OWN_NAME) ? own.ip() : ip, voter.port())
+                      .toString())
+              .toList();
+      if (!found.isEmpty()) {
+        resolved.put(voter.toString(), found);
+      }
+      world.loop().after(LOOK_UP, () -> lookUpAgain(voter));
+    });
   }
 
   /** A name that stands for several nodes is no voter. */

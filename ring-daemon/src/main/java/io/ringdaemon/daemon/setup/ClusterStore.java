@@ -88,9 +88,8 @@ record ClusterStore(
     Map<Access, String> given = new EnumMap<>(Access.class);
     given.putAll(access);
     given.values().removeIf(String::isEmpty);
-    given.forEach(
-        (setting, text) ->
-            JoinToken.require(setting.option + " (over 16 KiB)", text.length() <= MAX_LENGTH));
+    given.forEach((setting, text) ->
+        JoinToken.require(setting.option + " (over 16 KiB)", text.length() <= MAX_LENGTH));
     access = Collections.unmodifiableMap(given);
   }
 
@@ -147,9 +146,8 @@ record ClusterStore(
     access.put(Access.TLS, "true");
     access.put(Access.SERVER_NAME, serverName);
     Map.of(Access.CA, ca, Access.CERT, cert, Access.KEY, key)
-        .forEach(
-            (setting, path) ->
-                access.put(setting, path.isEmpty() ? "" : Secret.read(Path.of(path)).strip()));
+        .forEach((setting, path) ->
+            access.put(setting, path.isEmpty() ? "" : Secret.read(Path.of(path)).strip()));
     access.values().removeIf(String::isEmpty);
     return access;
   }
@@ -174,9 +172,8 @@ record ClusterStore(
         UnicodeText.of(Files.readAllBytes(config)).lines().map(String::strip).toList();
     Set<StoreOption> kept =
         options.stream()
-            .filter(
-                option ->
-                    lines.stream().anyMatch(line -> line.startsWith(option.word() + ": true")))
+            .filter(option ->
+                lines.stream().anyMatch(line -> line.startsWith(option.word() + ": true")))
             .collect(Collectors.toSet());
     return new ClusterStore(address, prefix, access, heartbeatPeriod, heartbeatTimeout, kept);
   }
@@ -231,11 +228,10 @@ record ClusterStore(
         isEtcd()
             ? "        endpoints: " + NodeSetup.list(address.addresses())
             : "        host: " + quoted(address.addresses().get(0)));
-    access.forEach(
-        (setting, text) -> {
-          String value = quoted(setting.file.isEmpty() ? text : dir.resolve(setting.file));
-          lines.add("        " + setting.option + ": " + (setting == Access.TLS ? true : value));
-        });
+    access.forEach((setting, text) -> {
+      String value = quoted(setting.file.isEmpty() ? text : dir.resolve(setting.file));
+      lines.add("        " + setting.option + ": " + (setting == Access.TLS ? true : value));
+    });
     return lines;
   }
 

@@ -180,11 +180,10 @@ record HostAddresses(HostNetwork network, Set<InetAddress> temporary) {
     Address address =
         ownAddress(host, hosts)
             .or(() -> lookUp(host).stream().filter(it -> isPublic(it.ip())).findFirst())
-            .orElseThrow(
-                () ->
-                    wrong(
-                        "%s isn't an address of this host. %s Behind NAT, give its public address."
-                            .formatted(lookUp(host).get(0).host(), ownAddresses())));
+            .orElseThrow(() ->
+                wrong(
+                    "%s isn't an address of this host. %s Behind NAT, give its public address."
+                        .formatted(lookUp(host).get(0).host(), ownAddresses())));
     if (!joining && hosts.stream().noneMatch(listed -> standsFor(listed, address))) {
       throw wrong("--address must be one of --hosts, and " + address + " isn't.");
     }
@@ -206,13 +205,12 @@ record HostAddresses(HostNetwork network, Set<InetAddress> temporary) {
               .formatted(ownAddresses()));
     }
     return routeTo(hosts)
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    ExitCode.NO,
-                    "This host has no route to %s. Check the network and the names, or use --address."
-                        .formatted(String.join(", ", hosts)),
-                    true));
+        .orElseThrow(() ->
+            new CommandFailure(
+                ExitCode.NO,
+                "This host has no route to %s. Check the network and the names, or use --address."
+                    .formatted(String.join(", ", hosts)),
+                true));
   }
 
   /** The address of {@code host} that this host has. */
@@ -228,12 +226,11 @@ record HostAddresses(HostNetwork network, Set<InetAddress> temporary) {
     return hosts.stream()
         .flatMap(host -> lookUp(host).stream())
         .filter(seed -> !seed.ip().isLoopbackAddress())
-        .flatMap(
-            seed ->
-                network
-                    .sourceAddress(seed.ip())
-                    .map(ip -> Address.of(lasting(ip), seed.port()))
-                    .stream())
+        .flatMap(seed ->
+            network
+                .sourceAddress(seed.ip())
+                .map(ip -> Address.of(lasting(ip), seed.port()))
+                .stream())
         .filter(Address::dialable)
         .findFirst();
   }

@@ -81,19 +81,18 @@ final class HostChange {
     if (!joining) {
       checkWitness();
     }
-    allOrNothing(
-        () -> {
-          freePort();
-          if (joining) {
-            tryJoin();
-            checkWitness();
-          }
-          control("stop");
-          files.setDataAside();
-          files.write(node, changes);
-          control("start");
-          awaitDaemon(joining);
-        });
+    allOrNothing(() -> {
+      freePort();
+      if (joining) {
+        tryJoin();
+        checkWitness();
+      }
+      control("stop");
+      files.setDataAside();
+      files.write(node, changes);
+      control("start");
+      awaitDaemon(joining);
+    });
   }
 
   /**
@@ -137,26 +136,24 @@ final class HostChange {
     if (tried) {
       present.ifPresent(this::refuseTakenName);
     }
-    allOrNothing(
-        () -> {
-          if (tried) {
-            control("stop"); // it has the port, or the name at another address
-            freePort();
-            tryJoin();
-          }
-          checkWitness();
-          files.write(changesOnlySeeds ? reseeded : node, changes);
-          if (changesOnlySeeds) { // so that edits still count as such
-            files.record(
-                List.of(
-                    new Entry(
-                        NodeSetup.CONFIG, reseeded.configuration(), SetupFiles.Reader.EVERYONE)));
-          }
-          control("restart");
-          if (isChanged(NodeSetup.CONFIG)) {
-            awaitDaemon(tried);
-          }
-        });
+    allOrNothing(() -> {
+      if (tried) {
+        control("stop"); // it has the port, or the name at another address
+        freePort();
+        tryJoin();
+      }
+      checkWitness();
+      files.write(changesOnlySeeds ? reseeded : node, changes);
+      if (changesOnlySeeds) { // so that edits still count as such
+        files.record(
+            List.of(
+                new Entry(NodeSetup.CONFIG, reseeded.configuration(), SetupFiles.Reader.EVERYONE)));
+      }
+      control("restart");
+      if (isChanged(NodeSetup.CONFIG)) {
+        awaitDaemon(tried);
+      }
+    });
   }
 
   /** The present configuration, with all its edits. */

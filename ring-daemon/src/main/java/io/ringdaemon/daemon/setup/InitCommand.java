@@ -356,12 +356,11 @@ public final class InitCommand extends CliCommand {
     List<String> voters = change.node().cluster().ring().voters();
     if (!hosts.isEmpty()) {
       HostAddresses.missing(voters, HostAddresses.parse(hosts))
-          .forEach(
-              it ->
-                  out()
-                      .printf(
-                          "%s isn't among --hosts, but stays a voter. Replace it with \"ring-daemon voters\".%n",
-                          it));
+          .forEach(it ->
+              out()
+                  .printf(
+                      "%s isn't among --hosts, but stays a voter. Replace it with \"ring-daemon voters\".%n",
+                      it));
     }
     out().flush();
   }
@@ -564,11 +563,10 @@ public final class InitCommand extends CliCommand {
         NewAddress.find(config)
             .flatMap(moved -> Address.literal(moved.actual(), advertised.port()))
             .or(() -> Optional.of(advertised).filter(Address::dialable))
-            .orElseGet(
-                () ->
-                    cluster.store().isPresent()
-                        ? addresses.ownBeside(address, cluster.store().get(), List.of())
-                        : addresses.own(address, cluster.seeds(), true));
+            .orElseGet(() ->
+                cluster.store().isPresent()
+                    ? addresses.ownBeside(address, cluster.store().get(), List.of())
+                    : addresses.own(address, cluster.seeds(), true));
     var certificate = HostCertificate.of(own, config.nodeName(), present, cluster);
     if (certificate.isOperatorsOwn() && !force) {
       throw new CommandFailure(

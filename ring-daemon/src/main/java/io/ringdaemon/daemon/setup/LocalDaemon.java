@@ -81,9 +81,8 @@ record LocalDaemon(DaemonConfig config) {
       String name = Table.field(member, "name");
       Address.canonical(Table.field(member, "address"))
           .map(address -> new Member(name, address, Table.field(member, "status")))
-          .ifPresent(
-              found ->
-                  latest.merge(name, found, (old, now) -> old.state.equals("alive") ? old : now));
+          .ifPresent(found ->
+              latest.merge(name, found, (old, now) -> old.state.equals("alive") ? old : now));
     }
     return latest;
   }

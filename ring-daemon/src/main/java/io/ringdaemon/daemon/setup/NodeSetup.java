@@ -149,11 +149,11 @@ record NodeSetup(
 
   private static String accounts(JoinToken cluster, boolean readersSignIn) {
     return """
-        # Accounts for HTTP: see docs/security.md. The tokens are in %s and %s.
-        operator token operator sha256:%s
-        worker   token worker   sha256:%s
-        %sreader anonymous
-        """
+    # Accounts for HTTP: see docs/security.md. The tokens are in %s and %s.
+    operator token operator sha256:%s
+    worker   token worker   sha256:%s
+    %sreader anonymous
+    """
         .formatted(
             Credential.OPERATOR_FILE,
             Credential.WORKER_FILE,
@@ -310,12 +310,11 @@ record NodeSetup(
     List<String> hosts = new ArrayList<>(token.ring().voters());
     List<String> seeds = token.seeds();
     own.filter(Address::dialable)
-        .map(
-            address ->
-                Stream.concat(hosts.stream(), seeds.stream())
-                    .filter(host -> HostAddresses.standsFor(host, address))
-                    .findFirst() // its name, if it has one
-                    .orElse(address.toString()))
+        .map(address ->
+            Stream.concat(hosts.stream(), seeds.stream())
+                .filter(host -> HostAddresses.standsFor(host, address))
+                .findFirst() // its name, if it has one
+                .orElse(address.toString()))
         .ifPresent(hosts::add);
     return token.withSeedsIncluding(hosts);
   }

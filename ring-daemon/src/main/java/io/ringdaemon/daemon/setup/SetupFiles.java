@@ -354,12 +354,11 @@ final class SetupFiles {
     }
     AtomicFile.syncFolder(aside);
     AtomicFile.syncFolder(data);
-    undo.push(
-        () -> {
-          for (Path file : stored(data)) {
-            delete(file);
-          }
-        });
+    undo.push(() -> {
+      for (Path file : stored(data)) {
+        delete(file);
+      }
+    });
   }
 
   private static List<Path> stored(Path data) throws IOException {

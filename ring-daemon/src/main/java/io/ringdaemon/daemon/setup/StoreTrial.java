@@ -139,15 +139,14 @@ final class StoreTrial {
     var unused =
         interruption.await(
             STEP_TIMEOUT, () -> reads.values().stream().allMatch(CompletableFuture::isDone));
-    reads.forEach(
-        (member, read) -> {
-          try {
-            await(member, "read " + store.key(), read);
-            working.add(member);
-          } catch (CommandFailure failure) {
-            failures.add(failure);
-          }
-        });
+    reads.forEach((member, read) -> {
+      try {
+        await(member, "read " + store.key(), read);
+        working.add(member);
+      } catch (CommandFailure failure) {
+        failures.add(failure);
+      }
+    });
     if (working.isEmpty() || (!joining && !failures.isEmpty())) {
       throw failures.get(0);
     }

@@ -162,12 +162,11 @@ final class TrialJoin implements Mesh.Listener {
       }
       interruption.pause(PAUSE);
     }
-    results.forEach(
-        (seed, result) -> {
-          if (result.kind() == JoinResult.Kind.EXCLUDED) {
-            throw otherKey(seed);
-          }
-        });
+    results.forEach((seed, result) -> {
+      if (result.kind() == JoinResult.Kind.EXCLUDED) {
+        throw otherKey(seed);
+      }
+    });
     throw notYet(
         results.entrySet().stream()
             .map(result -> result.getKey() + " (" + result.getValue().reason() + ")")

@@ -36,20 +36,16 @@ public record LoneGossip(NodeContext node, Collection<RingRuntime> rings) implem
     }
     return cause(ring)
         .map(cause -> cause + " " + ACTION)
-        .or(
-            () ->
-                unreadStore(ring)
-                    .map(
-                        store ->
-                            "The ring %s has no voters, seeds or peers, and grants nothing until the store of the ring %s shows whether there are other daemons."
-                                .formatted(ring.ring().name(), store)))
-        .or(
-            () ->
-                joining(ring)
-                    .map(
-                        why ->
-                            "The ring %s has no voters, and grants nothing while this daemon is %s."
-                                .formatted(ring.ring().name(), why)));
+        .or(() ->
+            unreadStore(ring)
+                .map(store ->
+                    "The ring %s has no voters, seeds or peers, and grants nothing until the store of the ring %s shows whether there are other daemons."
+                        .formatted(ring.ring().name(), store)))
+        .or(() ->
+            joining(ring)
+                .map(why ->
+                    "The ring %s has no voters, and grants nothing while this daemon is %s."
+                        .formatted(ring.ring().name(), why)));
   }
 
   /** Whether {@link #refusal} is expected to end by itself, once a store or a peer answers. */
@@ -115,15 +111,14 @@ public record LoneGossip(NodeContext node, Collection<RingRuntime> rings) implem
         in(Store.MEMBERLIST)
             .filter(ring -> ring.election().isPresent())
             .flatMap(ring -> cause(ring).stream())
-            .map(
-                cause ->
-                    new Finding(
-                        ProblemCode.WORK_REFUSED,
-                        Finding.Level.WARNING,
-                        "no seeds",
-                        cause,
-                        "Each host would lead it alone, so its pools, elections, jobs, locks and \"lead\" are refused.",
-                        ACTION))
+            .map(cause ->
+                new Finding(
+                    ProblemCode.WORK_REFUSED,
+                    Finding.Level.WARNING,
+                    "no seeds",
+                    cause,
+                    "Each host would lead it alone, so its pools, elections, jobs, locks and \"lead\" are refused.",
+                    ACTION))
             .toList();
     return problems.isEmpty()
         ? Optional.empty()

@@ -190,17 +190,16 @@ public final class LostTables implements Feature {
     List<Finding> problems =
         losses.stream()
             .filter(loss -> loss.kept.toString().endsWith(TOO_OLD))
-            .map(
-                loss ->
-                    new Finding(
-                        ProblemCode.DATA_SET_ASIDE,
-                        Finding.Level.WARNING,
-                        "old keys",
-                        "This daemon was off for too long to use its saved keys, and no other host has brought them back. They are in %s."
-                            .formatted(loss.kept),
-                        "Clients don't find those keys.",
-                        "To use them, stop the daemon, copy that file to %s, and start it. In any case, then delete the file."
-                            .formatted(loss.table)))
+            .map(loss ->
+                new Finding(
+                    ProblemCode.DATA_SET_ASIDE,
+                    Finding.Level.WARNING,
+                    "old keys",
+                    "This daemon was off for too long to use its saved keys, and no other host has brought them back. They are in %s."
+                        .formatted(loss.kept),
+                    "Clients don't find those keys.",
+                    "To use them, stop the daemon, copy that file to %s, and start it. In any case, then delete the file."
+                        .formatted(loss.table)))
             .toList();
     return problems.isEmpty()
         ? Optional.empty()

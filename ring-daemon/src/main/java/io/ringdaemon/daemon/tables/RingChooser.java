@@ -70,13 +70,12 @@ final class RingChooser<V extends EntryMap<?, V>> {
     this.fixed = fixed;
     this.preferred = preferredName.map(this::keyOf).orElse("");
     Stream.concat(preferredName.stream(), rings.keySet().stream())
-        .forEach(
-            name -> {
-              RingRuntime ring = Objects.requireNonNull(rings.get(name));
-              if (all.putIfAbsent(keyOf(name), ring) == null && possibleNames.contains(name)) {
-                possible.put(keyOf(name), ring.member());
-              }
-            });
+        .forEach(name -> {
+          RingRuntime ring = Objects.requireNonNull(rings.get(name));
+          if (all.putIfAbsent(keyOf(name), ring) == null && possibleNames.contains(name)) {
+            possible.put(keyOf(name), ring.member());
+          }
+        });
     // Pools and elections prefer a ring in gossip to one in etcd or Consul.
     this.usable =
         possible.keySet().stream()
@@ -94,27 +93,24 @@ final class RingChooser<V extends EntryMap<?, V>> {
 
   /** {@code onEntry} runs after each change of an instance, which may announce another choice. */
   void watch(Runnable onEntry) {
-    possible.forEach(
-        (key, ring) -> {
-          ring.listen(onChange);
-          ring.listenToEntries(onEntry);
-          ring.whenLoaded().thenRun(onChange);
-          if (place(key).gossip().isEmpty() && possible.size() > 1) {
-            kind.storedKeys(key)
-                .forEach(table -> watches.add(place(key).store().watch(table, any -> {})));
-            remote.put(key, read(key));
-          }
-        });
+    possible.forEach((key, ring) -> {
+      ring.listen(onChange);
+      ring.listenToEntries(onEntry);
+      ring.whenLoaded().thenRun(onChange);
+      if (place(key).gossip().isEmpty() && possible.size() > 1) {
+        kind.storedKeys(key)
+            .forEach(table -> watches.add(place(key).store().watch(table, any -> {})));
+        remote.put(key, read(key));
+      }
+    });
     node.gossip()
-        .ifPresent(
-            it ->
-                it.store()
-                    .firstContact()
-                    .thenRun(
-                        () -> {
-                          contacted = true;
-                          onChange.run();
-                        }));
+        .ifPresent(it ->
+            it.store()
+                .firstContact()
+                .thenRun(() -> {
+                  contacted = true;
+                  onChange.run();
+                }));
   }
 
   /** A watch doesn't tell a table that is empty from one that hasn't been read. */
@@ -156,11 +152,10 @@ final class RingChooser<V extends EntryMap<?, V>> {
     known.addAll(tables.keySet());
     saved.forEach(it -> known.add(keyOf(it.name())));
     node.gossip()
-        .ifPresent(
-            it ->
-                it.store().keyValues().stream()
-                    .filter(one -> one.value() instanceof RingDesc)
-                    .forEach(one -> known.add(one.key().name())));
+        .ifPresent(it ->
+            it.store().keyValues().stream()
+                .filter(one -> one.value() instanceof RingDesc)
+                .forEach(one -> known.add(one.key().name())));
     Map<String, Ring> views = new LinkedHashMap<>();
     possible.forEach((key, ring) -> views.put(key, ring.ring()));
     List<SavedRing> mine =
@@ -179,12 +174,11 @@ final class RingChooser<V extends EntryMap<?, V>> {
   private Map<String, List<V>> tables() {
     Map<String, List<V>> tables = new HashMap<>();
     node.gossip()
-        .ifPresent(
-            gossip ->
-                gossip.store().keyValues().stream()
-                    .flatMap(it -> kind.ringOf(it.key()).stream())
-                    .distinct()
-                    .forEach(ring -> tables.put(ring, filled(gossip.store(), ring))));
+        .ifPresent(gossip ->
+            gossip.store().keyValues().stream()
+                .flatMap(it -> kind.ringOf(it.key()).stream())
+                .distinct()
+                .forEach(ring -> tables.put(ring, filled(gossip.store(), ring))));
     if (!kind.fenced()) {
       remote.keySet().forEach(ring -> tables.put(ring, filled(place(ring).store(), ring)));
     }

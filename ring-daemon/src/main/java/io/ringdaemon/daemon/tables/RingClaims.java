@@ -42,31 +42,30 @@ final class RingClaims {
     Map<Long, String> keys = new HashMap<>();
     known.forEach(key -> keys.put(hash(key), key));
     Map<String, Peer> peers = new HashMap<>();
-    rings.forEach(
-        (key, ring) -> {
-          for (Instance instance : ring.instances()) {
-            NodeLife node = instance.desc().origin().node();
-            if (!node.known() || node.name().equals(self)) {
-              continue;
-            }
-            Peer peer = peers.get(node.name());
-            if (peer == null || peer.node().life() < node.life()) {
-              long value = instance.desc().versions().getOrDefault(component, 0L);
-              int number = (int) (value & ((1 << CLAIM_BITS) - 1));
-              Claim claim = number < CLAIMS.size() ? CLAIMS.get(number) : Claim.NONE;
-              long hash = value >>> CLAIM_BITS;
-              String claimed =
-                  claim == Claim.SILENT
-                      ? ""
-                      : keys.computeIfAbsent(hash, unknown -> "#" + Long.toHexString(unknown));
-              peer = new Peer(node, instance.health().down(), claim, claimed, new HashSet<>());
-              peers.put(node.name(), peer);
-            }
-            if (peer.node().equals(node)) {
-              peer.memberOf().add(key);
-            }
-          }
-        });
+    rings.forEach((key, ring) -> {
+      for (Instance instance : ring.instances()) {
+        NodeLife node = instance.desc().origin().node();
+        if (!node.known() || node.name().equals(self)) {
+          continue;
+        }
+        Peer peer = peers.get(node.name());
+        if (peer == null || peer.node().life() < node.life()) {
+          long value = instance.desc().versions().getOrDefault(component, 0L);
+          int number = (int) (value & ((1 << CLAIM_BITS) - 1));
+          Claim claim = number < CLAIMS.size() ? CLAIMS.get(number) : Claim.NONE;
+          long hash = value >>> CLAIM_BITS;
+          String claimed =
+              claim == Claim.SILENT
+                  ? ""
+                  : keys.computeIfAbsent(hash, unknown -> "#" + Long.toHexString(unknown));
+          peer = new Peer(node, instance.health().down(), claim, claimed, new HashSet<>());
+          peers.put(node.name(), peer);
+        }
+        if (peer.node().equals(node)) {
+          peer.memberOf().add(key);
+        }
+      }
+    });
     return List.copyOf(peers.values());
   }
 }

@@ -64,11 +64,9 @@ record RingRefusals(String title, RingChooser<?> chooser) {
   private Optional<Refusal> unknownRing(String chosen) {
     return chooser
         .unknownRing(chosen)
-        .map(
-            ring ->
-                waiting(
-                    "it can't tell yet whether the ring %s has any"
-                        .formatted(chooser.nameOf(ring))));
+        .map(ring ->
+            waiting(
+                "it can't tell yet whether the ring %s has any".formatted(chooser.nameOf(ring))));
   }
 
   Refusal starting(String ring) {

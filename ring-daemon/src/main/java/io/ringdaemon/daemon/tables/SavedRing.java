@@ -23,14 +23,13 @@ record SavedRing(String name, List<Path> files, long until, boolean filled, List
     Map<String, List<Path>> byRing = new TreeMap<>();
     node.dataDir()
         .files()
-        .forEach(
-            file -> {
-              String name = FileFacts.name(file);
-              int dot = name.lastIndexOf('.');
-              if (dot > 0 && kind.tables().contains(name.substring(dot + 1))) {
-                byRing.computeIfAbsent(name.substring(0, dot), any -> new ArrayList<>()).add(file);
-              }
-            });
+        .forEach(file -> {
+          String name = FileFacts.name(file);
+          int dot = name.lastIndexOf('.');
+          if (dot > 0 && kind.tables().contains(name.substring(dot + 1))) {
+            byRing.computeIfAbsent(name.substring(0, dot), any -> new ArrayList<>()).add(file);
+          }
+        });
     return byRing.entrySet().stream()
         .map(ring -> read(kind, ring.getKey(), ring.getValue()))
         .sorted(Comparator.comparingLong(SavedRing::until).reversed())

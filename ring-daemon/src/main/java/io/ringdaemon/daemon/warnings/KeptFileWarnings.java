@@ -52,15 +52,14 @@ public final class KeptFileWarnings implements Feature {
         .forEach(kept -> problems.add(finding(kept).withSubject(kept.file().toString())));
     dir.kept()
         .failure()
-        .ifPresent(
-            why ->
-                problems.add(
-                    warning(
-                        ProblemCode.DISK_FAILING,
-                        "not saved",
-                        "Data can't be set aside for " + why + ".",
-                        "That file isn't written until then.",
-                        "Fix data_dir.")));
+        .ifPresent(why ->
+            problems.add(
+                warning(
+                    ProblemCode.DISK_FAILING,
+                    "not saved",
+                    "Data can't be set aside for " + why + ".",
+                    "That file isn't written until then.",
+                    "Fix data_dir.")));
     return problems.isEmpty()
         ? Optional.empty()
         : Optional.of(new Summary("Data directory", "/docs/data.md", problems));

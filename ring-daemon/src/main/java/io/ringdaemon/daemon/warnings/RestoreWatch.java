@@ -149,15 +149,14 @@ final class RestoreWatch {
     cancelSave();
     List<String> lines = new ArrayList<>();
     lines.add("store " + encode(key) + " " + encode(address));
-    checkpoints.forEach(
-        (what, checkpoint) -> {
-          StringBuilder line = new StringBuilder("seen ").append(what);
-          line.append(' ').append(checkpoint.revision()).append(' ').append(checkpoint.seenAt());
-          checkpoint
-              .timestamps()
-              .forEach((id, time) -> line.append(' ').append(encode(id)).append(' ').append(time));
-          lines.add(line.toString());
-        });
+    checkpoints.forEach((what, checkpoint) -> {
+      StringBuilder line = new StringBuilder("seen ").append(what);
+      line.append(' ').append(checkpoint.revision()).append(' ').append(checkpoint.seenAt());
+      checkpoint
+          .timestamps()
+          .forEach((id, time) -> line.append(' ').append(encode(id)).append(' ').append(time));
+      lines.add(line.toString());
+    });
     lostUntil.forEach((what, until) -> lines.add("lost " + what + " " + until));
     note.unwritten()
         .forEach((what, at) -> lines.add("unwritten " + encode(what) + " " + at.getEpochSecond()));

@@ -73,12 +73,9 @@ public final class RivalLeaders implements Feature {
         OtherDaemons.of(node),
         rings.stream()
             .filter(it -> it.store().locking().isPresent())
-            .map(
-                it ->
-                    new Watched(
-                        it.store().ring(),
-                        OtherDaemons.word(it.store().key()),
-                        () -> leads(node, it)))
+            .map(it ->
+                new Watched(
+                    it.store().ring(), OtherDaemons.word(it.store().key()), () -> leads(node, it)))
             .toList());
   }
 

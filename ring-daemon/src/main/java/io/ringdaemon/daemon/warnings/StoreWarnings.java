@@ -96,9 +96,8 @@ public final class StoreWarnings implements Feature {
         problems.add(noted.warning().apply(noted, lines));
       }
     }
-    spaces.forEach(
-        (store, watch) ->
-            watch.fillingUp().ifPresent(space -> problems.add(fillingUp(store, space))));
+    spaces.forEach((store, watch) ->
+        watch.fillingUp().ifPresent(space -> problems.add(fillingUp(store, space))));
     return problems.isEmpty()
         ? Optional.empty()
         : Optional.of(new Summary("Store", "/docs/store-failures.md", problems));

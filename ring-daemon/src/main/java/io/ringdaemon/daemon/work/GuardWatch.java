@@ -127,14 +127,13 @@ public final class GuardWatch {
   private synchronized void poll() {
     guards
         .entrySet()
-        .removeIf(
-            guard -> {
-              State state = guard.getKey().state();
-              if (state == State.PROVED) {
-                guard.getValue().send(timer);
-              }
-              return state != State.GUARDING;
-            });
+        .removeIf(guard -> {
+          State state = guard.getKey().state();
+          if (state == State.PROVED) {
+            guard.getValue().send(timer);
+          }
+          return state != State.GUARDING;
+        });
     polling = false;
     pollLater();
   }

@@ -97,15 +97,14 @@ final class AddressSockets {
       if (!sockets.containsKey(address)) {
         ChannelFuture socket = udp.bind(address, port);
         sockets.put(address, socket);
-        socket.addListener(
-            bound -> {
-              if (!bound.isSuccess()) {
-                sockets.remove(address, socket);
-                report(
-                    "can't listen on %s: %s"
-                        .formatted(address.getHostAddress(), Failures.message(bound.cause())));
-              }
-            });
+        socket.addListener(bound -> {
+          if (!bound.isSuccess()) {
+            sockets.remove(address, socket);
+            report(
+                "can't listen on %s: %s"
+                    .formatted(address.getHostAddress(), Failures.message(bound.cause())));
+          }
+        });
       }
     }
   }

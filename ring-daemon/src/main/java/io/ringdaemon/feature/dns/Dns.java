@@ -197,26 +197,24 @@ public final class Dns implements Feature {
             channel,
             response.setCode(DnsResponseCode.SERVFAIL).addRecord(DnsSection.QUESTION, question));
       } else {
-        answers.execute(
-            () -> {
-              ready.answer(question, udpSize, response);
-              send(channel, response);
-            });
+        answers.execute(() -> {
+          ready.answer(question, udpSize, response);
+          send(channel, response);
+        });
       }
     }
 
     private void send(Channel channel, DnsResponse response) {
       channel
           .eventLoop()
-          .execute(
-              () -> {
-                if (channel.isWritable()) {
-                  channel.writeAndFlush(response);
-                } else {
-                  response.release();
-                  drop(channel);
-                }
-              });
+          .execute(() -> {
+            if (channel.isWritable()) {
+              channel.writeAndFlush(response);
+            } else {
+              response.release();
+              drop(channel);
+            }
+          });
     }
 
     @Override

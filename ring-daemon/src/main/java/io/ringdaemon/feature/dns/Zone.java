@@ -242,9 +242,8 @@ record Zone(DaemonState state) {
 
   private static ByteBuf withName(ByteBuf data, String name) {
     Stream.of(name.split("\\."))
-        .forEach(
-            label ->
-                data.writeByte(label.length()).writeCharSequence(label, StandardCharsets.US_ASCII));
+        .forEach(label ->
+            data.writeByte(label.length()).writeCharSequence(label, StandardCharsets.US_ASCII));
     return data.writeByte(0);
   }
 }

@@ -86,12 +86,11 @@ public record Absences(NavigableMap<String, Entry> byHost) implements SmallValue
 
   private NavigableMap<String, Instant> where(Predicate<Entry> wanted) {
     NavigableMap<String, Instant> found = new TreeMap<>();
-    byHost.forEach(
-        (host, entry) -> {
-          if (wanted.test(entry)) {
-            found.put(host, Instant.ofEpochMilli(entry.until));
-          }
-        });
+    byHost.forEach((host, entry) -> {
+      if (wanted.test(entry)) {
+        found.put(host, Instant.ofEpochMilli(entry.until));
+      }
+    });
     return found;
   }
 
@@ -142,15 +141,14 @@ public record Absences(NavigableMap<String, Entry> byHost) implements SmallValue
 
   List<String> lines() {
     return byHost.entrySet().stream()
-        .map(
-            it ->
-                it.getValue().state
-                    + " "
-                    + it.getValue().written
-                    + " "
-                    + it.getValue().until
-                    + " "
-                    + it.getKey())
+        .map(it ->
+            it.getValue().state
+                + " "
+                + it.getValue().written
+                + " "
+                + it.getValue().until
+                + " "
+                + it.getKey())
         .toList();
   }
 

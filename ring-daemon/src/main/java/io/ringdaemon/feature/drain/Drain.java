@@ -137,18 +137,16 @@ public final class Drain implements Feature, HostPlans.Source {
     var file = new CheckedLines(node.dataDir(), node.dataDir().resolve("maintenance"));
     Absences saved = Absences.ofLines(file.read().stream().filter(it -> !it.isEmpty()).toList());
     String self = node.self().name();
-    return node.create(
-        () -> {
-          var maintenance = new Maintenance(node, gossip, ring, file, saved);
-          var reports =
-              new HostReports(
-                  node.world(), gossip, rings.values(), work, stores, maintenance::save);
-          return new InCluster(
-              maintenance,
-              reports,
-              new SafeDrain(node.clusterWorld(), self, maintenance, reports),
-              new HostReturn(node.world()::nanoTime, self, maintenance));
-        });
+    return node.create(() -> {
+      var maintenance = new Maintenance(node, gossip, ring, file, saved);
+      var reports =
+          new HostReports(node.world(), gossip, rings.values(), work, stores, maintenance::save);
+      return new InCluster(
+          maintenance,
+          reports,
+          new SafeDrain(node.clusterWorld(), self, maintenance, reports),
+          new HostReturn(node.world()::nanoTime, self, maintenance));
+    });
   }
 
   @Override
@@ -180,15 +178,14 @@ public final class Drain implements Feature, HostPlans.Source {
     cluster
         .flatMap(it -> it.reports.diskFailure())
         .filter(any -> node.dataDir().trouble().isEmpty())
-        .map(
-            why ->
-                new Finding(
-                    ProblemCode.DISK_FAILING,
-                    Finding.Level.WARNING,
-                    "disk failing",
-                    "This host can't write to its data_dir: " + why + ".",
-                    "It can't take over if the leader fails or is drained.",
-                    "Free space in data_dir, or repair the disk."))
+        .map(why ->
+            new Finding(
+                ProblemCode.DISK_FAILING,
+                Finding.Level.WARNING,
+                "disk failing",
+                "This host can't write to its data_dir: " + why + ".",
+                "It can't take over if the leader fails or is drained.",
+                "Free space in data_dir, or repair the disk."))
         .ifPresent(it -> found.add(it.withSubject(node.self().name())));
     return found.isEmpty()
         ? Optional.empty()
@@ -208,28 +205,25 @@ public final class Drain implements Feature, HostPlans.Source {
 
   @Override
   public Optional<MultiCollector> metrics() {
-    return Optional.of(
-        () ->
-            new Gauges<>(
-                    List.copyOf(absences().in(State.GRANTED).entrySet()),
-                    it -> Labels.of("node", it.getKey()))
-                .add(
-                    "ring_daemon_maintenance_until_timestamp_seconds",
-                    "Only for a host in maintenance: until when that may last.",
-                    it -> it.getValue().toEpochMilli() / 1e3)
-                .build());
+    return Optional.of(() ->
+        new Gauges<>(
+                List.copyOf(absences().in(State.GRANTED).entrySet()),
+                it -> Labels.of("node", it.getKey()))
+            .add(
+                "ring_daemon_maintenance_until_timestamp_seconds",
+                "Only for a host in maintenance: until when that may last.",
+                it -> it.getValue().toEpochMilli() / 1e3)
+            .build());
   }
 
   @Override
   public void routes(Router router, DaemonState daemon) {
     Supplier<Snapshot> now = daemon::snapshot;
-    cluster.ifPresent(
-        it ->
-            node.work()
-                .execute(
-                    Lane.OPERATIONS,
-                    () ->
-                        PeriodicTask.startOnBeat(node.world().loop(), CHECK, () -> tick(it, now))));
+    cluster.ifPresent(it ->
+        node.work()
+            .execute(
+                Lane.OPERATIONS,
+                () -> PeriodicTask.startOnBeat(node.world().loop(), CHECK, () -> tick(it, now))));
     router
         .get(
             PATH,
@@ -243,11 +237,10 @@ public final class Drain implements Feature, HostPlans.Source {
             "/api/v1/maintenance/{node}",
             request ->
                 endMaintenance(request.pathParam("node"), request.clientHasGone())
-                    .thenApply(
-                        had ->
-                            had
-                                ? Response.empty(204)
-                                : Response.problem(404, "That host isn't in maintenance.")));
+                    .thenApply(had ->
+                        had
+                            ? Response.empty(204)
+                            : Response.problem(404, "That host isn't in maintenance.")));
   }
 
   private <T> CompletionStage<T> onLoop(
@@ -290,16 +283,15 @@ public final class Drain implements Feature, HostPlans.Source {
 
   private CompletionStage<Response> check(Supplier<Snapshot> now) {
     return impact(now)
-        .thenApply(
-            it ->
-                Json.response(
-                    200,
-                    new Check(
-                        it.stopsAndLocks().isEmpty(),
-                        it.moves(),
-                        it.stopsAndLocks(),
-                        it.locks(),
-                        it.unknown())));
+        .thenApply(it ->
+            Json.response(
+                200,
+                new Check(
+                    it.stopsAndLocks().isEmpty(),
+                    it.moves(),
+                    it.stopsAndLocks(),
+                    it.locks(),
+                    it.unknown())));
   }
 
   private CompletionStage<Response> begin(Request request, Supplier<Snapshot> now) {
@@ -313,27 +305,24 @@ public final class Drain implements Feature, HostPlans.Source {
             .map(GoDuration::parse)
             .orElse(Optional.of(DEFAULT_LENGTH))
             .filter(it -> it.toSeconds() >= 1 && it.compareTo(MAX_LENGTH) <= 0)
-            .orElseThrow(
-                () ->
-                    HttpProblem.invalidParameter(
-                        "for", "\"for\" must be a duration from 1s to 720h, such as 90m."));
+            .orElseThrow(() ->
+                HttpProblem.invalidParameter(
+                    "for", "\"for\" must be a duration from 1s to 720h, such as 90m."));
     SafeDrain safe =
         cluster
             .map(InCluster::safeDrain)
-            .orElseThrow(
-                () ->
-                    new HttpProblem(
-                        409,
-                        "A safe drain needs gossip between the daemons, and a ring that elects a leader. With etcd or Consul, set memberlist.join_through_store."));
+            .orElseThrow(() ->
+                new HttpProblem(
+                    409,
+                    "A safe drain needs gossip between the daemons, and a ring that elects a leader. With etcd or Consul, set memberlist.join_through_store."));
     return inTurn(
         request.clientHasGone(),
         () ->
             safe.refusal(now.get())
                 .map(why -> Response.problem(409, why).now())
-                .orElseGet(
-                    () ->
-                        safe.attempt(now, () -> impact(now), length)
-                            .thenCompose(wait -> drainUnless(wait, now))));
+                .orElseGet(() ->
+                    safe.attempt(now, () -> impact(now), length)
+                        .thenCompose(wait -> drainUnless(wait, now))));
   }
 
   private CompletionStage<Response> drainUnless(Wait wait, Supplier<Snapshot> now) {
@@ -356,11 +345,10 @@ public final class Drain implements Feature, HostPlans.Source {
     failure = onlySafe && reported.isEmpty() ? failure : reported;
     DrainState next = state.afterUndo(onlySafe);
     return cluster
-        .<CompletionStage<?>>map(
-            it ->
-                next instanceof Drained || maintenanceUntil().isEmpty()
-                    ? it.maintenance.end(node.self().name())
-                    : it.hostReturn.advance(/* isDrained= */ false, now))
+        .<CompletionStage<?>>map(it ->
+            next instanceof Drained || maintenanceUntil().isEmpty()
+                ? it.maintenance.end(node.self().name())
+                : it.hostReturn.advance(/* isDrained= */ false, now))
         .orElse(CompletableFuture.completedFuture(null))
         .handle((done, failed) -> "") // tick() tries again
         .thenCompose(any -> setAndSave(next, now));
@@ -404,14 +392,11 @@ public final class Drain implements Feature, HostPlans.Source {
   private CompletionStage<Response> setAndSave(DrainState next, Supplier<Snapshot> now) {
     set(next);
     return next.save(node.dataDir())
-        .handle(
-            (saved, failed) ->
-                Stream.ofNullable(failed)
-                    .map(
-                        it ->
-                            "A restart undoes this, because it can't be saved: "
-                                + Failures.message(it))
-                    .toList())
+        .handle((saved, failed) ->
+            Stream.ofNullable(failed)
+                .map(it ->
+                    "A restart undoes this, because it can't be saved: " + Failures.message(it))
+                .toList())
         .thenApplyAsync(
             warnings -> status(warnings, Wait.NONE, now),
             step -> node.work().execute(Lane.OPERATIONS, step));

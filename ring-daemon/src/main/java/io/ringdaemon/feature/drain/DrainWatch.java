@@ -135,9 +135,8 @@ final class DrainWatch {
     // What remains would be judged by an old copy, and waiting for it would never end.
     List<String> obstacles =
         rings.stream()
-            .flatMap(
-                ring ->
-                    ring.obstacleToDrain().or(() -> withoutLeader(ring.status(), waited)).stream())
+            .flatMap(ring ->
+                ring.obstacleToDrain().or(() -> withoutLeader(ring.status(), waited)).stream())
             .toList();
     if (!obstacles.isEmpty()) {
       return Progress.givenUp(obstacles);
@@ -195,10 +194,9 @@ final class DrainWatch {
     return ring.leadership()
         .filter(it -> lacksOtherLeader(ring) && waited.compareTo(MAX_WITHOUT_LEADER) >= 0)
         .filter(it -> it.since().plus(MAX_WITHOUT_LEADER).isBefore(ring.now()))
-        .map(
-            it ->
-                "No other host has led the ring %s for %d s, so no work can move."
-                    .formatted(ring.name(), MAX_WITHOUT_LEADER.toSeconds()));
+        .map(it ->
+            "No other host has led the ring %s for %d s, so no work can move."
+                .formatted(ring.name(), MAX_WITHOUT_LEADER.toSeconds()));
   }
 
   private static void addRing(RingRuntime runtime, Progress progress, List<String> leaderless) {

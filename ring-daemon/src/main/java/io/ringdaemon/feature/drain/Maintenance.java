@@ -94,11 +94,10 @@ final class Maintenance {
 
   private CompletionStage<byte[]> witness(byte[] question) {
     return merge(Absences.CODEC.decode(question))
-        .thenCompose(
-            merged -> {
-              known = store.get(key);
-              return save();
-            })
+        .thenCompose(merged -> {
+          known = store.get(key);
+          return save();
+        })
         .thenApply(done -> Absences.CODEC.encode(known));
   }
 
@@ -118,13 +117,12 @@ final class Maintenance {
   void endOutdated() {
     known
         .in(State.LEFT_ONE)
-        .forEach(
-            (host, left) -> {
-              if (mesh.peers().stream()
-                  .anyMatch(it -> it.state().reachable() && it.id().life() > left.toEpochMilli())) {
-                var unused = end(host);
-              }
-            });
+        .forEach((host, left) -> {
+          if (mesh.peers().stream()
+              .anyMatch(it -> it.state().reachable() && it.id().life() > left.toEpochMilli())) {
+            var unused = end(host);
+          }
+        });
   }
 
   /** This host leaves for good. */
@@ -183,14 +181,11 @@ final class Maintenance {
             Absences.CODEC.encode(own),
             Absences.CODEC::decode,
             enough)
-        .thenCompose(
-            answers ->
-                enough.test(answers.keySet())
-                    ? merge(
-                        answers.values().stream()
-                            .reduce(own, (one, other) -> one.merge(other).value()))
-                    : CompletableFuture.failedFuture(
-                        new IllegalStateException(
-                            "too few hosts have answered, or their disks fail")));
+        .thenCompose(answers ->
+            enough.test(answers.keySet())
+                ? merge(
+                    answers.values().stream().reduce(own, (one, other) -> one.merge(other).value()))
+                : CompletableFuture.failedFuture(
+                    new IllegalStateException("too few hosts have answered, or their disks fail")));
   }
 }

@@ -101,11 +101,10 @@ final class MovedWork {
   /** The hosts that must say whether a service has passed its check. */
   Set<String> hostsToAsk() {
     Set<String> hosts = new TreeSet<>();
-    followed.forEach(
-        (key, parts) ->
-            parts.values().stream()
-                .filter(it -> key.kind == Work.Kind.SERVICE && !it.isProven)
-                .forEach(it -> hosts.add(it.run.host())));
+    followed.forEach((key, parts) ->
+        parts.values().stream()
+            .filter(it -> key.kind == Work.Kind.SERVICE && !it.isProven)
+            .forEach(it -> hosts.add(it.run.host())));
     return hosts;
   }
 

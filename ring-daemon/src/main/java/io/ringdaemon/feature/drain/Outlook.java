@@ -168,10 +168,9 @@ final class Outlook implements HostPlans {
     now.members().stream().filter(MemberStatus::up).forEach(it -> hosts.add(it.name()));
     now.rings().forEach(ring -> hosts(ring, it -> it.serves(Operation.LIVE)).forEach(hosts::add));
     now.rings()
-        .forEach(
-            ring ->
-                hosts(ring, it -> it.health().drained() || it.health().restarting())
-                    .forEach(hosts::remove));
+        .forEach(ring ->
+            hosts(ring, it -> it.health().drained() || it.health().restarting())
+                .forEach(hosts::remove));
     hosts.removeAll(maintenance().keySet());
     return hosts;
   }
@@ -258,27 +257,26 @@ final class Outlook implements HostPlans {
   List<Finding> findings(Instant now) {
     List<Finding> found = new ArrayList<>();
     maintenance()
-        .forEach(
-            (host, until) -> {
-              String name = Wording.shown(host);
-              Finding finding =
-                  until.isAfter(now)
-                      ? Finding.notice(
-                          ProblemCode.MAINTENANCE,
-                          "%s is in maintenance until %s.".formatted(name, When.at(until, now)),
-                          "Its absence is planned, so on_problem doesn't report it.",
-                          "")
-                      : new Finding(
-                          ProblemCode.MAINTENANCE_OVERDUE,
-                          Finding.Level.WARNING,
-                          "overdue",
-                          "%s isn't back from its maintenance, which should have ended at %s."
-                              .formatted(name, When.at(until, now)),
-                          "No other host begins a safe drain meanwhile.",
-                          "Start it, and run \"ring-daemon drain --undo\" there. If it is gone for good: ring-daemon forget "
-                              + name);
-              found.add(finding.withSubject(host));
-            });
+        .forEach((host, until) -> {
+          String name = Wording.shown(host);
+          Finding finding =
+              until.isAfter(now)
+                  ? Finding.notice(
+                      ProblemCode.MAINTENANCE,
+                      "%s is in maintenance until %s.".formatted(name, When.at(until, now)),
+                      "Its absence is planned, so on_problem doesn't report it.",
+                      "")
+                  : new Finding(
+                      ProblemCode.MAINTENANCE_OVERDUE,
+                      Finding.Level.WARNING,
+                      "overdue",
+                      "%s isn't back from its maintenance, which should have ended at %s."
+                          .formatted(name, When.at(until, now)),
+                      "No other host begins a safe drain meanwhile.",
+                      "Start it, and run \"ring-daemon drain --undo\" there. If it is gone for good: ring-daemon forget "
+                          + name);
+          found.add(finding.withSubject(host));
+        });
     return found;
   }
 }

@@ -149,17 +149,15 @@ public final class ApplicationElections implements Feature, SnapshotSource {
     String id =
         election
             .worker(given)
-            .or(
-                () ->
-                    election
-                        .holder(PoolKind.LEAD)
-                        .map(Holder::worker)
-                        .filter(it -> it.getInstance().equals(given)))
-            .or(
-                () ->
-                    election.workers().stream()
-                        .filter(it -> it.getInstance().equals(given))
-                        .max(Comparator.comparing(Pool::canTakeItems)))
+            .or(() ->
+                election
+                    .holder(PoolKind.LEAD)
+                    .map(Holder::worker)
+                    .filter(it -> it.getInstance().equals(given)))
+            .or(() ->
+                election.workers().stream()
+                    .filter(it -> it.getInstance().equals(given))
+                    .max(Comparator.comparing(Pool::canTakeItems)))
             .map(PoolWorker::getId)
             .orElse(given);
     return candidates.submit(
@@ -213,42 +211,38 @@ public final class ApplicationElections implements Feature, SnapshotSource {
 
   @Override
   public Optional<MultiCollector> metrics() {
-    return Optional.of(
-        () ->
-            new Gauges<>(elections(), it -> Labels.of("name", it.name()))
-                .add(
-                    "ring_daemon_election_candidates",
-                    "Candidates of the election.",
-                    it -> it.candidates().size())
-                .add(
-                    "ring_daemon_election_vacant",
-                    "1 while the election is down, or has candidates that could lead and no leader that this node can confirm.",
-                    it ->
-                        it.status() != ApplicationElection.Status.IDLE
-                                && (it.leader().isEmpty() || !ring().hasLeader())
-                            ? 1
-                            : 0)
-                .add(
-                    "ring_daemon_election_failing",
-                    "1 if a leader's task has failed or leaders keep crashing, and none has run for long enough since.",
-                    it -> it.isFailing() ? 1 : 0)
-                .add(
-                    "ring_daemon_election_restarting",
-                    "1 if the leaders' tasks keep returning at once.",
-                    it -> it.status() == ApplicationElection.Status.RESTARTING ? 1 : 0)
-                .build());
+    return Optional.of(() ->
+        new Gauges<>(elections(), it -> Labels.of("name", it.name()))
+            .add(
+                "ring_daemon_election_candidates",
+                "Candidates of the election.",
+                it -> it.candidates().size())
+            .add(
+                "ring_daemon_election_vacant",
+                "1 while the election is down, or has candidates that could lead and no leader that this node can confirm.",
+                it ->
+                    it.status() != ApplicationElection.Status.IDLE
+                            && (it.leader().isEmpty() || !ring().hasLeader())
+                        ? 1
+                        : 0)
+            .add(
+                "ring_daemon_election_failing",
+                "1 if a leader's task has failed or leaders keep crashing, and none has run for long enough since.",
+                it -> it.isFailing() ? 1 : 0)
+            .add(
+                "ring_daemon_election_restarting",
+                "1 if the leaders' tasks keep returning at once.",
+                it -> it.status() == ApplicationElection.Status.RESTARTING ? 1 : 0)
+            .build());
   }
 
   @Override
   public List<Work> work() {
     return elections().stream()
-        .map(
-            it ->
-                new PoolWork(it.view(), Work.Kind.ELECTION, self)
-                    .asWork(
-                        any ->
-                            "A process of this host still leads the election %s."
-                                .formatted(it.name())))
+        .map(it ->
+            new PoolWork(it.view(), Work.Kind.ELECTION, self)
+                .asWork(any ->
+                    "A process of this host still leads the election %s.".formatted(it.name())))
         .toList();
   }
 

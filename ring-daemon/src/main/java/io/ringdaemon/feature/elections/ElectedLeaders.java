@@ -37,10 +37,9 @@ public record ElectedLeaders(PoolRing ring, String self) implements ApplicationR
     Optional<Leadership.Leader> leader =
         local
             .or(() -> election.holder(PoolKind.LEAD))
-            .map(
-                it ->
-                    new Leadership.Leader(
-                        Pool.instanceOrId(it.worker()), it.worker().getAddress(), it.epoch()));
+            .map(it ->
+                new Leadership.Leader(
+                    Pool.instanceOrId(it.worker()), it.worker().getAddress(), it.epoch()));
     Optional<Long> epoch = leader.map(Leadership.Leader::epoch);
     return Optional.of(
         new Leadership(
@@ -67,10 +66,9 @@ public record ElectedLeaders(PoolRing ring, String self) implements ApplicationR
   public CompletionStage<Optional<String>> resign(String name, long epoch) {
     CompletableFuture<PoolResult> answer = new CompletableFuture<>();
     ring.member().submit(PoolRequest.newBuilder().setPool(name).setResign(epoch).build(), answer);
-    return answer.thenApply(
-        result ->
-            Optional.of(result)
-                .filter(it -> it.getDecision() != PoolResult.Decision.DONE)
-                .map(PoolResult::getReason));
+    return answer.thenApply(result ->
+        Optional.of(result)
+            .filter(it -> it.getDecision() != PoolResult.Decision.DONE)
+            .map(PoolResult::getReason));
   }
 }

@@ -100,21 +100,17 @@ final class ElectionPages {
     return new Card(
         WELL,
         all.stream()
-            .map(
-                it ->
-                    new Card.Line(
-                        it.name(),
-                        it.address().href(),
-                        it.status().level(),
-                        it.status().word(),
-                        it.leader().isEmpty() ? "no leader" : "leader: " + leader(it)))
+            .map(it ->
+                new Card.Line(
+                    it.name(),
+                    it.address().href(),
+                    it.status().level(),
+                    it.status().word(),
+                    it.leader().isEmpty() ? "no leader" : "leader: " + leader(it)))
             .toList(),
         all.stream()
-            .flatMap(
-                it ->
-                    terms(it)
-                        .takeovers("Election " + it.name(), any -> it.address().href())
-                        .stream())
+            .flatMap(it ->
+                terms(it).takeovers("Election " + it.name(), any -> it.address().href()).stream())
             .toList());
   }
 
@@ -147,10 +143,8 @@ final class ElectionPages {
                 ElectionPages::leader,
                 it ->
                     it.leader()
-                        .map(
-                            leader ->
-                                "on %s, epoch %d"
-                                    .formatted(leader.worker().getNode(), leader.epoch()))
+                        .map(leader ->
+                            "on %s, epoch %d".formatted(leader.worker().getNode(), leader.epoch()))
                         .orElse(""))
             .text(
                 "Former leader",

@@ -62,15 +62,14 @@ final class ElectionReports {
         election.leader().map(ElectionReports::json).orElse(null),
         Json.orNull(election.lead().reason(request.mayChange())),
         election.candidates().stream()
-            .map(
-                it ->
-                    new CandidateJson(
-                        it.getId(),
-                        election.status(it),
-                        it.getNode(),
-                        Json.orNull(it.getAddress()),
-                        Json.orNull(it.getInstance()),
-                        election.obstacle(it).map(CandidateObstacle::text).orElse(null)))
+            .map(it ->
+                new CandidateJson(
+                    it.getId(),
+                    election.status(it),
+                    it.getNode(),
+                    Json.orNull(it.getAddress()),
+                    Json.orNull(it.getInstance()),
+                    election.obstacle(it).map(CandidateObstacle::text).orElse(null)))
             .toList(),
         TermJson.of(election.view().formerTerms(PoolKind.LEAD)));
   }

@@ -104,12 +104,10 @@ public final class HostChanges implements Feature {
       Supplier<CompletionStage<String>> reload) {
     Map<String, Vote> votes = new TreeMap<>();
     Map<String, Unvoted> unvoted = new LinkedHashMap<>();
-    rings.forEach(
-        (name, ring) -> {
-          ring.vote().ifPresent(vote -> votes.put(name, vote));
-          ring.firstVoters()
-              .ifPresent(first -> unvoted.put(name, new Unvoted(ring.member(), first)));
-        });
+    rings.forEach((name, ring) -> {
+      ring.vote().ifPresent(vote -> votes.put(name, vote));
+      ring.firstVoters().ifPresent(first -> unvoted.put(name, new Unvoted(ring.member(), first)));
+    });
     DataDir dir = node.dataDir();
     return new HostChanges(
         node.world().loop(),
@@ -254,11 +252,10 @@ public final class HostChanges implements Feature {
   private CompletionStage<Response> reload(Request request, Vote vote) {
     return reload
         .get()
-        .thenCompose(
-            refused ->
-                refused.isEmpty()
-                    ? show(request, vote)
-                    : Response.problem(409, "The configuration was refused: " + refused).now());
+        .thenCompose(refused ->
+            refused.isEmpty()
+                ? show(request, vote)
+                : Response.problem(409, "The configuration was refused: " + refused).now());
   }
 
   private CompletionStage<Response> force(Request request, Vote vote) {
@@ -289,14 +286,13 @@ public final class HostChanges implements Feature {
     }
     return retire
         .get()
-        .handle(
-            (saved, failure) ->
-                failure == null
-                    ? Json.response(200, new Retired(true))
-                    : Response.problem(
-                        503,
-                        "Can't note it in data_dir: %s. Disable the service instead."
-                            .formatted(Failures.message(failure))));
+        .handle((saved, failure) ->
+            failure == null
+                ? Json.response(200, new Retired(true))
+                : Response.problem(
+                    503,
+                    "Can't note it in data_dir: %s. Disable the service instead."
+                        .formatted(Failures.message(failure))));
   }
 
   @Override

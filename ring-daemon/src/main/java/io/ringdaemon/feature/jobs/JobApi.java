@@ -145,10 +145,8 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, Supplier<Stri
             .orElseThrow(() -> HttpProblem.notFound("The job has no such run."));
     return errors
         .of(job, run)
-        .thenApply(
-            text ->
-                Json.response(
-                    200, new StderrJson(job.name(), run.getEpoch(), run.getNode(), text)));
+        .thenApply(text ->
+            Json.response(200, new StderrJson(job.name(), run.getEpoch(), run.getNode(), text)));
   }
 
   private static JobJson json(JobView job, int runs) {
@@ -354,14 +352,13 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, Supplier<Stri
     request
         .query()
         .first("exit_code")
-        .ifPresent(
-            code -> {
-              if (!code.matches("\\d{1,3}")) {
-                throw HttpProblem.invalidParameter(
-                    "exit_code", "\"exit_code\" must be a number from 0 to 255.");
-              }
-              run.setExitCode(Integer.parseInt(code));
-            });
+        .ifPresent(code -> {
+          if (!code.matches("\\d{1,3}")) {
+            throw HttpProblem.invalidParameter(
+                "exit_code", "\"exit_code\" must be a number from 0 to 255.");
+          }
+          run.setExitCode(Integer.parseInt(code));
+        });
     String stderr = request.query().text("stderr");
     if (failed(run) && !stderr.isEmpty() && JobRules.isName(result.getName())) {
       // Before the leader is asked, so that it is also kept if the run is recorded as lost.
@@ -437,20 +434,15 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, Supplier<Stri
   private static long millis(Params query, String name, String min, String max) {
     return query
         .first(name)
-        .map(
-            text ->
-                duration(text)
-                    .filter(
-                        it ->
-                            it.compareTo(duration(min).orElseThrow()) >= 0
-                                && it.compareTo(duration(max).orElseThrow()) <= 0)
-                    .orElseThrow(
-                        () ->
-                            HttpProblem.invalidParameter(
-                                name,
-                                "\"%s\" must be a duration from %s to %s."
-                                    .formatted(name, min, max)))
-                    .toMillis())
+        .map(text ->
+            duration(text)
+                .filter(it ->
+                    it.compareTo(duration(min).orElseThrow()) >= 0
+                        && it.compareTo(duration(max).orElseThrow()) <= 0)
+                .orElseThrow(() ->
+                    HttpProblem.invalidParameter(
+                        name, "\"%s\" must be a duration from %s to %s.".formatted(name, min, max)))
+                .toMillis())
         .orElse(0L);
   }
 
@@ -470,23 +462,21 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, Supplier<Stri
     }
     CompletableFuture<JobResult> result = new CompletableFuture<>();
     CompletableFuture<Response> response =
-        result.handle(
-            (decided, failure) -> {
-              if (failure instanceof HttpProblem || failure instanceof OverloadedException) {
-                throw new CompletionException(failure);
-              }
-              if (failure != null
-                  && failure.getCause() instanceof UnknownOutcomeException unknown) {
-                throw unknown;
-              }
-              if (failure != null) {
-                throw new HttpProblem(
-                    503,
-                    "No leader has decided: %s. See \"ring-daemon status\"."
-                        .formatted(Failures.message(failure)));
-              }
-              return response(request.build(), withClockWarning(request, decided));
-            });
+        result.handle((decided, failure) -> {
+          if (failure instanceof HttpProblem || failure instanceof OverloadedException) {
+            throw new CompletionException(failure);
+          }
+          if (failure != null && failure.getCause() instanceof UnknownOutcomeException unknown) {
+            throw unknown;
+          }
+          if (failure != null) {
+            throw new HttpProblem(
+                503,
+                "No leader has decided: %s. See \"ring-daemon status\"."
+                    .formatted(Failures.message(failure)));
+          }
+          return response(request.build(), withClockWarning(request, decided));
+        });
     JobRequest asked = request.build();
     if (!JobTickets.of(asked).isEnd()) {
       var unused = response.whenComplete((sent, clientGone) -> result.cancel(false));

@@ -246,11 +246,10 @@ public final class JobCommand extends CliCommand {
 
   private static Duration duration(String name, String text) {
     return JobApi.duration(text)
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    ExitCode.USAGE,
-                    "Invalid --%s \"%s\": use a duration such as 90s, 24h or 7d."
-                        .formatted(name.replace('_', '-'), text)));
+        .orElseThrow(() ->
+            new CommandFailure(
+                ExitCode.USAGE,
+                "Invalid --%s \"%s\": use a duration such as 90s, 24h or 7d."
+                    .formatted(name.replace('_', '-'), text)));
   }
 }

@@ -69,12 +69,11 @@ final class JobErrors {
   void keep(String job, String holder, String text) {
     world
         .loop()
-        .execute(
-            () -> {
-              KeptErrors next = kept.with(job, holder, text);
-              kept = next;
-              file.ifPresent(it -> it.save(() -> next));
-            });
+        .execute(() -> {
+          KeptErrors next = kept.with(job, holder, text);
+          kept = next;
+          file.ifPresent(it -> it.save(() -> next));
+        });
   }
 
   /**
@@ -85,14 +84,13 @@ final class JobErrors {
     CompletableFuture<String> text = new CompletableFuture<>();
     world
         .loop()
-        .execute(
-            () -> {
-              if (isLocal(run)) {
-                text.complete(kept.of(job.name(), run.getHolder()));
-              } else {
-                ask(job, run, text);
-              }
-            });
+        .execute(() -> {
+          if (isLocal(run)) {
+            text.complete(kept.of(job.name(), run.getHolder()));
+          } else {
+            ask(job, run, text);
+          }
+        });
     return text;
   }
 

@@ -80,12 +80,10 @@ final class JobHooks {
       begun = step.get();
     } finally { // the loop reports an exception
       var unused =
-          begun.whenComplete(
-              (achieved, failure) ->
-                  world
-                      .loop()
-                      .after(
-                          failure == null && achieved ? Duration.ZERO : pause, () -> repeat(step)));
+          begun.whenComplete((achieved, failure) ->
+              world
+                  .loop()
+                  .after(failure == null && achieved ? Duration.ZERO : pause, () -> repeat(step)));
     }
   }
 

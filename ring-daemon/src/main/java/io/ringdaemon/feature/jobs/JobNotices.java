@@ -35,11 +35,9 @@ final class JobNotices {
     }
     jobs.stream()
         .filter(it -> !it.job().getOtherAccount().isEmpty())
-        .flatMap(
-            it ->
-                SharedNames.notice(
-                    "job " + it.name(), JobStatus.accounts(it.job(), it.now()).stream())
-                    .stream())
+        .flatMap(it ->
+            SharedNames.notice("job " + it.name(), JobStatus.accounts(it.job(), it.now()).stream())
+                .stream())
         .limit(MAX_OF_A_KIND)
         .forEach(notices::add);
     return notices;

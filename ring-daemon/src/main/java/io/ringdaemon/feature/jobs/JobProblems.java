@@ -70,10 +70,9 @@ final class JobProblems {
     List<String> names =
         jobs.stream()
             .filter(job -> job.job().getUndeliveredCount() > 0)
-            .filter(
-                job ->
-                    cause.isPresent()
-                        || job.now() - job.job().getUndelivered(0).getTime() > DELIVERY_TIME)
+            .filter(job ->
+                cause.isPresent()
+                    || job.now() - job.job().getUndelivered(0).getTime() > DELIVERY_TIME)
             .map(JobView::name)
             .toList();
     return names.isEmpty()
@@ -114,17 +113,15 @@ final class JobProblems {
         .map(it -> ShortLeases.withVoters(it.patience()))
         .or(() -> ring.member().filter(JobMember::hasMoved).map(any -> ShortLeases.inStore()))
         .map(it -> it.stoppingEarly(LeaseTimes.TERM_BEFORE_END))
-        .flatMap(
-            tooShort ->
-                tooShort.warning(
-                    "services",
-                    jobs.stream()
-                        .filter(
-                            job -> job.last().getLease() > 0 && job.isService() && job.running())
-                        .filter(job -> tooShort.includes(job.last().getLease()))
-                        .filter(job -> job.ring().name().equals(ring.name()))
-                        .map(JobView::name)
-                        .toList()));
+        .flatMap(tooShort ->
+            tooShort.warning(
+                "services",
+                jobs.stream()
+                    .filter(job -> job.last().getLease() > 0 && job.isService() && job.running())
+                    .filter(job -> tooShort.includes(job.last().getLease()))
+                    .filter(job -> job.ring().name().equals(ring.name()))
+                    .map(JobView::name)
+                    .toList()));
   }
 
   static List<Finding> ofRing(JobRing ring, List<JobView> jobs) {
@@ -142,17 +139,16 @@ final class JobProblems {
     otherPrograms(ring).ifPresent(problems::add);
     ring.file()
         .flatMap(TableFile::failure)
-        .ifPresent(
-            why ->
-                problems.add(
-                    warning(
-                        ProblemCode.DISK_FAILING,
-                        "not saved",
-                        "Jobs can't be saved: " + why + ".",
-                        !ring.isGossiped()
-                            ? "This host has no current copy for a restore of the store."
-                            : "None begins unless the leader, or with voters a majority, can save it.",
-                        "Fix data_dir.")));
+        .ifPresent(why ->
+            problems.add(
+                warning(
+                    ProblemCode.DISK_FAILING,
+                    "not saved",
+                    "Jobs can't be saved: " + why + ".",
+                    !ring.isGossiped()
+                        ? "This host has no current copy for a restore of the store."
+                        : "None begins unless the leader, or with voters a majority, can save it.",
+                    "Fix data_dir.")));
     if (ring.file().filter(it -> it.usesReserve() && it.failure().isEmpty()).isPresent()) {
       problems.add(
           warning(
@@ -164,18 +160,17 @@ final class JobProblems {
     }
     ring.member()
         .flatMap(JobMember::obstacle)
-        .ifPresent(
-            why ->
-                problems.add(
-                    warning(
-                            ProblemCode.WORK_WAITING,
-                            "waiting",
-                            "Jobs wait, because " + why + ".",
-                            "None begins until then.",
-                            !ring.isGossiped()
-                                ? "Check the store: see docs/store-failures.md."
-                                : "Start the missing voters, and check their data_dir: see docs/jobs-reference.md.")
-                        .stoppingWork()));
+        .ifPresent(why ->
+            problems.add(
+                warning(
+                        ProblemCode.WORK_WAITING,
+                        "waiting",
+                        "Jobs wait, because " + why + ".",
+                        "None begins until then.",
+                        !ring.isGossiped()
+                            ? "Check the store: see docs/store-failures.md."
+                            : "Start the missing voters, and check their data_dir: see docs/jobs-reference.md.")
+                    .stoppingWork()));
     return problems;
   }
 
@@ -187,15 +182,14 @@ final class JobProblems {
             .toList();
     return ring.member()
         .filter(it -> it.hasMoved() && !names.isEmpty())
-        .map(
-            any ->
-                warning(
-                    ProblemCode.SETTINGS_DIFFER,
-                    "shared ring",
-                    "Other programs write the ring %s, whose jobs are entries: %s."
-                        .formatted(ring.name(), Wording.names(names)),
-                    "Their writes drop the leader's node from the ring, so jobs can't reach it, and services stop.",
-                    "Set jobs_as_entries: false on all hosts, and run \"ring-daemon jobs --fold\" on the leader's host: see docs/stores.md."));
+        .map(any ->
+            warning(
+                ProblemCode.SETTINGS_DIFFER,
+                "shared ring",
+                "Other programs write the ring %s, whose jobs are entries: %s."
+                    .formatted(ring.name(), Wording.names(names)),
+                "Their writes drop the leader's node from the ring, so jobs can't reach it, and services stop.",
+                "Set jobs_as_entries: false on all hosts, and run \"ring-daemon jobs --fold\" on the leader's host: see docs/stores.md."));
   }
 
   private static Finding servicesWait(Instant until) {

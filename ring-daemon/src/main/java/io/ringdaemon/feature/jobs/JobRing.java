@@ -72,10 +72,8 @@ record JobRing(
     Optional<TableFile<JobTable>> file =
         place.gossip().isPresent()
             ? Optional.of(openFile(node, name, true))
-            : led.map(
-                any ->
-                    openFile(node, RingValue.JOB_ENTRIES.file(place.ring()), false)
-                        .withoutAgeLimit());
+            : led.map(any ->
+                openFile(node, RingValue.JOB_ENTRIES.file(place.ring()), false).withoutAgeLimit());
     TableDisk<JobTable> disk = file.isPresent() ? file.get() : new NoDisk<>(JobTable.EMPTY);
     if (place.kvstore().store() == KvStoreConfig.Store.MULTI) {
       // Other hosts may still use the old store alone, or the new one already.
@@ -90,11 +88,10 @@ record JobRing(
     }
     TableStore tables = led.orElseGet(place::tables);
     JobMember member =
-        node.create(
-            () -> {
-              file.ifPresent(TableFile::beginUse);
-              return new JobMember(place.world(), tables, node.self(), ring, disk);
-            });
+        node.create(() -> {
+          file.ifPresent(TableFile::beginUse);
+          return new JobMember(place.world(), tables, node.self(), ring, disk);
+        });
     return new JobRing(
         ring,
         tables.kv(),

@@ -63,17 +63,16 @@ record JobRings(
     node.config().jobRing().map(all::get).ifPresent(it -> rings.add(JobRing.start(node, it)));
     List<String> others =
         all.keySet().stream().filter(it -> !it.equals(rings.get(0).name())).toList();
-    all.forEach(
-        (name, ring) -> {
-          boolean displaced = all.containsKey("jobs") && others.indexOf(name) == 0;
-          if (others.contains(name) && JobRing.takesPart(ring.member())) {
-            if (displaced || saved.contains(name)) {
-              rings.add(JobRing.start(node, ring));
-            } else {
-              idle.add(ring);
-            }
-          }
-        });
+    all.forEach((name, ring) -> {
+      boolean displaced = all.containsKey("jobs") && others.indexOf(name) == 0;
+      if (others.contains(name) && JobRing.takesPart(ring.member())) {
+        if (displaced || saved.contains(name)) {
+          rings.add(JobRing.start(node, ring));
+        } else {
+          idle.add(ring);
+        }
+      }
+    });
     List<LeftJobs> left = new CopyOnWriteArrayList<>();
     for (String name : saved) {
       if (rings.stream().noneMatch(it -> it.name().equals(name) && it.isGossiped())) {
@@ -182,11 +181,10 @@ record JobRings(
   /** Sorted by name. */
   List<JobView> jobs() {
     return rings.stream()
-        .flatMap(
-            ring ->
-                shown(ring).jobs().stream()
-                    .filter(job -> ringOf(job.getName(), JobRings::shown).equals(ring))
-                    .map(ring::view))
+        .flatMap(ring ->
+            shown(ring).jobs().stream()
+                .filter(job -> ringOf(job.getName(), JobRings::shown).equals(ring))
+                .map(ring::view))
         .sorted(Comparator.comparing(JobView::name))
         .toList();
   }
@@ -194,9 +192,8 @@ record JobRings(
   Optional<JobView> job(String name) {
     return first()
         .map(any -> ringOf(name, JobRings::shown))
-        .flatMap(
-            ring ->
-                Optional.of(shown(ring).job(name)).filter(it -> !it.getRemoved()).map(ring::view));
+        .flatMap(ring ->
+            Optional.of(shown(ring).job(name)).filter(it -> !it.getRemoved()).map(ring::view));
   }
 
   /** A warning for each ring in which jobs were left behind, as after a ring was renamed. */
@@ -252,16 +249,15 @@ record JobRings(
     CompletableFuture<JobResult> first = new CompletableFuture<>();
     members.get(0).submit(request, wait, first);
     var unused =
-        first.whenComplete(
-            (result, failure) -> {
-              if (failure != null) {
-                answer.completeExceptionally(failure);
-              } else if (result.getDecision() == JobResult.Decision.GRANTED && members.size() > 1) {
-                fold(members.subList(1, members.size()), request, wait, answer);
-              } else {
-                answer.complete(result);
-              }
-            });
+        first.whenComplete((result, failure) -> {
+          if (failure != null) {
+            answer.completeExceptionally(failure);
+          } else if (result.getDecision() == JobResult.Decision.GRANTED && members.size() > 1) {
+            fold(members.subList(1, members.size()), request, wait, answer);
+          } else {
+            answer.complete(result);
+          }
+        });
   }
 
   private static JobTable known(JobRing ring) {
@@ -297,15 +293,14 @@ record JobRings(
     var unused =
         CompletableFuture.allOf(
                 Stream.concat(tables.stream(), absent).toArray(CompletableFuture<?>[]::new))
-            .whenComplete(
-                (done, failure) -> {
-                  Duration passed = Duration.ofNanos(world.nanoTime() - began);
-                  if (failure == null) {
-                    submit(waited(request, passed), wait.minus(passed), answer, read);
-                  } else {
-                    retry(request, wait, answer, passed.plus(POLL), Failures.message(failure));
-                  }
-                });
+            .whenComplete((done, failure) -> {
+              Duration passed = Duration.ofNanos(world.nanoTime() - began);
+              if (failure == null) {
+                submit(waited(request, passed), wait.minus(passed), answer, read);
+              } else {
+                retry(request, wait, answer, passed.plus(POLL), Failures.message(failure));
+              }
+            });
   }
 
   /** {@code passed} includes the pause before the next attempt. */
@@ -336,11 +331,10 @@ record JobRings(
   /** Fails if an idle ring may have the job. If it has, the ring is about to start. */
   private static CompletableFuture<?> lacks(RingRuntime ring, String job) {
     return latest(ring.member(), ring.store().store())
-        .thenCompose(
-            table ->
-                table.job(job).getRemoved() && !ring.store().hasSealedJobs()
-                    ? CompletableFuture.completedFuture(table)
-                    : unknown(ring.member()));
+        .thenCompose(table ->
+            table.job(job).getRemoved() && !ring.store().hasSealedJobs()
+                ? CompletableFuture.completedFuture(table)
+                : unknown(ring.member()));
   }
 
   private static CompletableFuture<JobTable> unknown(RingMember ring) {
@@ -383,9 +377,8 @@ record JobRings(
     return Stream.concat(
             first().stream(),
             rings.stream()
-                .filter(
-                    it ->
-                        it.member().filter(jobs -> !jobs.table().entries().isEmpty()).isPresent()))
+                .filter(it ->
+                    it.member().filter(jobs -> !jobs.table().entries().isEmpty()).isPresent()))
         .flatMap(it -> it.whyOutdated().get().stream())
         .findFirst();
   }

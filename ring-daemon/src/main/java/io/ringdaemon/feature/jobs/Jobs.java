@@ -98,11 +98,10 @@ public final class Jobs implements Feature, SnapshotSource {
             && rings.leftJobs().isEmpty()
             && rings
                 .members()
-                .allMatch(
-                    it ->
-                        it.obstacle().isEmpty()
-                            && it.leftOut().isEmpty()
-                            && it.servicesWaitUntil().isEmpty())
+                .allMatch(it ->
+                    it.obstacle().isEmpty()
+                        && it.leftOut().isEmpty()
+                        && it.servicesWaitUntil().isEmpty())
         ? Optional.empty()
         : Optional.of(summary(jobs));
   }
@@ -193,40 +192,39 @@ public final class Jobs implements Feature, SnapshotSource {
 
   @Override
   public Optional<MultiCollector> metrics() {
-    return Optional.of(
-        () ->
-            new Gauges<>(rings.jobs(), job -> Labels.of("name", job.name()))
-                .add(
-                    "ring_daemon_job_running",
-                    "1 while a host runs the job.",
-                    job -> job.running() ? 1 : 0)
-                .add(
-                    "ring_daemon_job_overdue",
-                    "1 if the job should have begun by now.",
-                    job -> job.overdue() ? 1 : 0)
-                .add(
-                    "ring_daemon_job_failures",
-                    "Runs that failed in a row; 0 while the job is paused.",
-                    JobView::failures)
-                .add(
-                    "ring_daemon_job_warning",
-                    "1 if the job is failing, overdue, in conflict, overlapped, skipped or unknown, or a cron job's last run was lost or stopped.",
-                    job -> job.warns() ? 1 : 0)
-                .add(
-                    "ring_daemon_job_last_begin_timestamp_seconds",
-                    "When the last run began.",
-                    job -> job.last().getBegan() / 1e3)
-                .add(
-                    "ring_daemon_job_last_end_timestamp_seconds",
-                    "When the last run ended; 0 if it hasn't.",
-                    job -> job.last().getEnded() / 1e3)
-                .addSome(
-                    "ring_daemon_job_paused_timestamp_seconds",
-                    "Only for a paused job: when it was paused, and by whom. 0 if that wasn't stored.",
-                    job ->
-                        job.pause()
-                            .map(it -> new Gauges.Sample(it.at() / 1e3, Labels.of("by", it.by()))))
-                .build());
+    return Optional.of(() ->
+        new Gauges<>(rings.jobs(), job -> Labels.of("name", job.name()))
+            .add(
+                "ring_daemon_job_running",
+                "1 while a host runs the job.",
+                job -> job.running() ? 1 : 0)
+            .add(
+                "ring_daemon_job_overdue",
+                "1 if the job should have begun by now.",
+                job -> job.overdue() ? 1 : 0)
+            .add(
+                "ring_daemon_job_failures",
+                "Runs that failed in a row; 0 while the job is paused.",
+                JobView::failures)
+            .add(
+                "ring_daemon_job_warning",
+                "1 if the job is failing, overdue, in conflict, overlapped, skipped or unknown, or a cron job's last run was lost or stopped.",
+                job -> job.warns() ? 1 : 0)
+            .add(
+                "ring_daemon_job_last_begin_timestamp_seconds",
+                "When the last run began.",
+                job -> job.last().getBegan() / 1e3)
+            .add(
+                "ring_daemon_job_last_end_timestamp_seconds",
+                "When the last run ended; 0 if it hasn't.",
+                job -> job.last().getEnded() / 1e3)
+            .addSome(
+                "ring_daemon_job_paused_timestamp_seconds",
+                "Only for a paused job: when it was paused, and by whom. 0 if that wasn't stored.",
+                job ->
+                    job.pause()
+                        .map(it -> new Gauges.Sample(it.at() / 1e3, Labels.of("by", it.by()))))
+            .build());
   }
 
   @Override

@@ -53,14 +53,13 @@ final class JobsPage {
     return new Card(
         well(jobs),
         jobs.stream()
-            .map(
-                it ->
-                    new Card.Line(
-                        it.name(),
-                        JobPage.address(it).href(),
-                        JobPage.level(it),
-                        it.status().word(),
-                        "last run on " + it.last().getNode()))
+            .map(it ->
+                new Card.Line(
+                    it.name(),
+                    JobPage.address(it).href(),
+                    JobPage.level(it),
+                    it.status().word(),
+                    "last run on " + it.last().getNode()))
             .toList(),
         List.of());
   }

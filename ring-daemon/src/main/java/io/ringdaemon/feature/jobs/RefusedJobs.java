@@ -76,17 +76,16 @@ public final class RefusedJobs {
         CompletionStage<Response> answer = routes.handle(request);
         if (request.method().equals("POST")) {
           var unused =
-              answer.thenAccept(
-                  response -> {
-                    JsonNode problem = problemIn(response);
-                    if (!problem.has("user")) { // without accounts, a warning names the user
-                      record(
-                          request.path(),
-                          request.caller().address(),
-                          response.status(),
-                          Limit.in(problem));
-                    }
-                  });
+              answer.thenAccept(response -> {
+                JsonNode problem = problemIn(response);
+                if (!problem.has("user")) { // without accounts, a warning names the user
+                  record(
+                      request.path(),
+                      request.caller().address(),
+                      response.status(),
+                      Limit.in(problem));
+                }
+              });
         }
         return answer;
       }
@@ -129,10 +128,9 @@ public final class RefusedJobs {
       // The team may have added the prefix that it had forgotten.
       refusals
           .entrySet()
-          .removeIf(
-              it ->
-                  it.getValue().limit.prefixes.stream()
-                      .anyMatch(prefix -> job.equals(prefix + it.getKey())));
+          .removeIf(it ->
+              it.getValue().limit.prefixes.stream()
+                  .anyMatch(prefix -> job.equals(prefix + it.getKey())));
     }
   }
 

@@ -77,10 +77,9 @@ public final class LeadCommand extends CliCommand {
 
   private static Duration duration(String text) {
     return GoDuration.parse(text)
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    ExitCode.USAGE,
-                    "Invalid --timeout \"" + text + "\": use a duration such as 1m30s."));
+        .orElseThrow(() ->
+            new CommandFailure(
+                ExitCode.USAGE,
+                "Invalid --timeout \"" + text + "\": use a duration such as 1m30s."));
   }
 }

@@ -170,16 +170,15 @@ final class AgentApi {
         request,
         () ->
             offering(request).stream()
-                .map(
-                    member -> {
-                      Map<String, @Nullable Object> json = node(member);
-                      json.put("ServiceID", SERVICE);
-                      json.put("ServiceName", SERVICE);
-                      json.put("ServiceTags", List.of());
-                      json.put("ServiceAddress", "");
-                      json.put("ServicePort", port(member.httpAddress()));
-                      return json;
-                    })
+                .map(member -> {
+                  Map<String, @Nullable Object> json = node(member);
+                  json.put("ServiceID", SERVICE);
+                  json.put("ServiceName", SERVICE);
+                  json.put("ServiceTags", List.of());
+                  json.put("ServiceAddress", "");
+                  json.put("ServicePort", port(member.httpAddress()));
+                  return json;
+                })
                 .toList());
   }
 
@@ -194,25 +193,24 @@ final class AgentApi {
         () ->
             offering(request).stream()
                 .filter(member -> !passing || member.up())
-                .map(
-                    member ->
+                .map(member ->
+                    Map.of(
+                        "Node",
+                        node(member),
+                        "Service",
                         Map.of(
-                            "Node",
-                            node(member),
+                            "ID",
+                            SERVICE,
                             "Service",
-                            Map.of(
-                                "ID",
-                                SERVICE,
-                                "Service",
-                                SERVICE,
-                                "Tags",
-                                List.of(),
-                                "Address",
-                                "",
-                                "Port",
-                                port(member.httpAddress())),
-                            "Checks",
-                            List.of(ConsulJson.healthCheck(member.name(), member.up()))))
+                            SERVICE,
+                            "Tags",
+                            List.of(),
+                            "Address",
+                            "",
+                            "Port",
+                            port(member.httpAddress())),
+                        "Checks",
+                        List.of(ConsulJson.healthCheck(member.name(), member.up()))))
                 .toList());
   }
 

@@ -181,10 +181,9 @@ final class KeyApi {
     result.failures().stream()
         .filter(LockResult.Failure::invalid)
         .findFirst()
-        .ifPresent(
-            failure -> {
-              throw new HttpProblem(500, "raft apply failed: " + failure.text());
-            });
+        .ifPresent(failure -> {
+          throw new HttpProblem(500, "raft apply failed: " + failure.text());
+        });
     return result.done();
   }
 

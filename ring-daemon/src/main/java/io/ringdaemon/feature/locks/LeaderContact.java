@@ -52,11 +52,10 @@ final class LeaderContact {
     CompletableFuture<Result<LockResult>> answer = new CompletableFuture<>();
     unanswered.add(answer);
     ask(read)
-        .thenAccept(
-            result -> {
-              unanswered.remove(answer);
-              answer.complete(result);
-            });
+        .thenAccept(result -> {
+          unanswered.remove(answer);
+          answer.complete(result);
+        });
     return answer;
   }
 
@@ -72,16 +71,15 @@ final class LeaderContact {
     return leader
         .apply(read)
         .exceptionally(failure -> NO_LEADER)
-        .thenApply(
-            result -> {
-              lost = Optional.of(result).filter(it -> it.effect().isEmpty());
-              if (lost.isPresent()) {
-                var failed = List.copyOf(unanswered);
-                unanswered.clear();
-                failed.forEach(answer -> answer.complete(result));
-                endBlockingQueries.run();
-              }
-              return result;
-            });
+        .thenApply(result -> {
+          lost = Optional.of(result).filter(it -> it.effect().isEmpty());
+          if (lost.isPresent()) {
+            var failed = List.copyOf(unanswered);
+            unanswered.clear();
+            failed.forEach(answer -> answer.complete(result));
+            endBlockingQueries.run();
+          }
+          return result;
+        });
   }
 }

@@ -39,13 +39,12 @@ final class LeaderPings {
     pinging = true;
     var unused =
         ping.get()
-            .whenComplete(
-                (result, failure) -> {
-                  pinging = false;
-                  if (failure == null && result.effect().isPresent()) {
-                    answeredAt = world.nanoTime();
-                  }
-                });
+            .whenComplete((result, failure) -> {
+              pinging = false;
+              if (failure == null && result.effect().isPresent()) {
+                answeredAt = world.nanoTime();
+              }
+            });
   }
 
   /** Empty if it has never answered. */

@@ -53,13 +53,12 @@ final class SessionApi {
     String id = SessionIds.create(request, uuids.get());
     return queries
         .submit(request, new LockCommand.CreateSession(id, session))
-        .thenApply(
-            result -> {
-              if (!result.done()) {
-                throw new HttpProblem(500, "apply failed: " + result.failures().get(0).text());
-              }
-              return ConsulJson.response(request, 200, Map.of("ID", id));
-            });
+        .thenApply(result -> {
+          if (!result.done()) {
+            throw new HttpProblem(500, "apply failed: " + result.failures().get(0).text());
+          }
+          return ConsulJson.response(request, 200, Map.of("ID", id));
+        });
   }
 
   private Session session(Request request) {
@@ -145,12 +144,11 @@ final class SessionApi {
     }
     Duration ttl =
         GoDuration.parse(text)
-            .orElseThrow(
-                () ->
-                    new HttpProblem(
-                        500,
-                        "Session TTL '%s' invalid: time: invalid duration \"%s\""
-                            .formatted(text, text)));
+            .orElseThrow(() ->
+                new HttpProblem(
+                    500,
+                    "Session TTL '%s' invalid: time: invalid duration \"%s\""
+                        .formatted(text, text)));
     if (!ttl.isZero() && (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0)) {
       throw new HttpProblem(
           500, "Invalid Session TTL '%d', must be between [10s=24h0m0s]".formatted(ttl.toNanos()));
@@ -174,11 +172,9 @@ final class SessionApi {
     checks.stream()
         .filter(check -> !ConsulJson.isHealthCheck(check))
         .findFirst()
-        .ifPresent(
-            check -> {
-              throw new HttpProblem(
-                  500, "apply failed: Missing check '" + check + "' registration");
-            });
+        .ifPresent(check -> {
+          throw new HttpProblem(500, "apply failed: Missing check '" + check + "' registration");
+        });
     return !listed || !checks.isEmpty();
   }
 
@@ -200,12 +196,11 @@ final class SessionApi {
   CompletionStage<Response> renew(Request request) {
     return queries
         .submit(request, new LockCommand.RenewSession(id(request)))
-        .thenApply(
-            result ->
-                result.done()
-                    ? ConsulJson.response(
-                        request, 200, List.of(ConsulJson.session(result.results().get(0))))
-                    : Response.text(404, result.failures().get(0).text()));
+        .thenApply(result ->
+            result.done()
+                ? ConsulJson.response(
+                    request, 200, List.of(ConsulJson.session(result.results().get(0))))
+                : Response.text(404, result.failures().get(0).text()));
   }
 
   CompletionStage<Response> info(Request request) {

@@ -33,11 +33,10 @@ final class SharedReads {
     underWay.put(read, ended);
     return leader
         .apply(read)
-        .whenComplete(
-            (result, failure) -> {
-              underWay.remove(read);
-              next.remove(read);
-              ended.complete(null);
-            });
+        .whenComplete((result, failure) -> {
+          underWay.remove(read);
+          next.remove(read);
+          ended.complete(null);
+        });
   }
 }

@@ -65,13 +65,12 @@ final class StoreReads {
                   return contact.read(LeaderContact.PROBE);
                 });
     return node.offLoop(asked)
-        .thenApply(
-            result -> {
-              if (result.effect().isEmpty()) {
-                throw new HttpProblem(500, result.why());
-              }
-              return polls.view();
-            });
+        .thenApply(result -> {
+          if (result.effect().isEmpty()) {
+            throw new HttpProblem(500, result.why());
+          }
+          return polls.view();
+        });
   }
 
   /** See {@link CopiedValues#age}. */
@@ -93,12 +92,11 @@ final class StoreReads {
   CompletionStage<Result<LockResult>> askStore() {
     return store
         .awaitCurrent(key, PATIENCE)
-        .<Result<LockResult>>handle(
-            (done, failure) ->
-                failure == null
-                    ? CURRENT
-                    : Result.refused(
-                        "", "A request to etcd or Consul failed: " + Failures.message(failure)))
+        .<Result<LockResult>>handle((done, failure) ->
+            failure == null
+                ? CURRENT
+                : Result.refused(
+                    "", "A request to etcd or Consul failed: " + Failures.message(failure)))
         .thenApply(result -> stopped ? Result.refused("", "this daemon is stopping") : result);
   }
 }

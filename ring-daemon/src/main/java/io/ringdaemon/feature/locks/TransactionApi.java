@@ -41,17 +41,16 @@ final class TransactionApi {
     }
     return queries
         .submit(request, new LockCommand.Transaction(operations))
-        .thenApply(
-            result -> {
-              if (!result.done()) {
-                return failed(request, result.failures());
-              }
-              if (result.repeated()
-                  && operations.stream().anyMatch(one -> one.verb().returnsEntries())) {
-                throw new HttpProblem(500, LockKeeper.LEADERSHIP_LOST);
-              }
-              return ConsulJson.response(request, 200, results(operations, result));
-            });
+        .thenApply(result -> {
+          if (!result.done()) {
+            return failed(request, result.failures());
+          }
+          if (result.repeated()
+              && operations.stream().anyMatch(one -> one.verb().returnsEntries())) {
+            throw new HttpProblem(500, LockKeeper.LEADERSHIP_LOST);
+          }
+          return ConsulJson.response(request, 200, results(operations, result));
+        });
   }
 
   private static Map<String, @Nullable Object> results(
@@ -73,13 +72,12 @@ final class TransactionApi {
     json.put(
         "Errors",
         failures.stream()
-            .map(
-                failure -> {
-                  Map<String, Object> error = new LinkedHashMap<>();
-                  error.put("OpIndex", failure.operation());
-                  error.put("What", failure.text());
-                  return error;
-                })
+            .map(failure -> {
+              Map<String, Object> error = new LinkedHashMap<>();
+              error.put("OpIndex", failure.operation());
+              error.put("What", failure.text());
+              return error;
+            })
             .toList());
     return ConsulJson.response(request, 409, json);
   }

@@ -65,17 +65,16 @@ final class DeliveryHealth {
     Duration duration = failingFor(nanos);
     return current(nanos)
         .filter(any -> duration.compareTo(REPORT_AFTER) >= 0)
-        .map(
-            it ->
-                new Finding(
-                    ProblemCode.SAMPLES_UNDELIVERED,
-                    Finding.Level.WARNING,
-                    "not delivered",
-                    Wording.stop(
-                        "Every remote write request has failed for %s: %s"
-                            .formatted(Wording.age(duration), it.cause)),
-                    "Senders keep their samples for a limited time, and discard those that are rejected.",
-                    "Check the receiver, ha.forward_to, and the remote write errors of the senders."));
+        .map(it ->
+            new Finding(
+                ProblemCode.SAMPLES_UNDELIVERED,
+                Finding.Level.WARNING,
+                "not delivered",
+                Wording.stop(
+                    "Every remote write request has failed for %s: %s"
+                        .formatted(Wording.age(duration), it.cause)),
+                "Senders keep their samples for a limited time, and discard those that are rejected.",
+                "Check the receiver, ha.forward_to, and the remote write errors of the senders."));
   }
 
   private Optional<Outage> current(long nanos) {

@@ -141,15 +141,14 @@ final class HaRuntime implements PairSource {
   private static void log(List<Change> changes) {
     changes.stream()
         .limit(LOGGED_CHANGES)
-        .forEach(
-            change ->
-                LOG.log(
-                    Level.INFO,
-                    "A replica was elected. replica={0} cluster={1} before={2} silent={3}s",
-                    change.after(),
-                    change.id().key(),
-                    change.before(),
-                    change.silence().toSeconds()));
+        .forEach(change ->
+            LOG.log(
+                Level.INFO,
+                "A replica was elected. replica={0} cluster={1} before={2} silent={3}s",
+                change.after(),
+                change.id().key(),
+                change.before(),
+                change.silence().toSeconds()));
     if (changes.size() > LOGGED_CHANGES) {
       LOG.log(
           Level.INFO,
@@ -163,14 +162,13 @@ final class HaRuntime implements PairSource {
     HostPort address = HostPort.parse(config.listenAddress()).orElseThrow();
     return server
         .start(address.host(), address.port())
-        .exceptionally(
-            failure -> {
-              throw new CannotListenException(
-                  "cannot listen on %s for remote write: %s; choose another ha.listen_address"
-                      .formatted(address, reason(Failures.unwrapped(failure))),
-                  address.port(),
-                  failure);
-            });
+        .exceptionally(failure -> {
+          throw new CannotListenException(
+              "cannot listen on %s for remote write: %s; choose another ha.listen_address"
+                  .formatted(address, reason(Failures.unwrapped(failure))),
+              address.port(),
+              failure);
+        });
   }
 
   private static String reason(Throwable failure) {
@@ -183,11 +181,10 @@ final class HaRuntime implements PairSource {
   public CompletionStage<Void> stop() {
     return server
         .stop()
-        .thenRun(
-            () -> {
-              receivers.close();
-              world.loop().execute(elections::stop);
-            });
+        .thenRun(() -> {
+          receivers.close();
+          world.loop().execute(elections::stop);
+        });
   }
 
   /** Every cluster and its elected replica. */

@@ -50,10 +50,8 @@ public final class Pairs implements Feature {
     HaConfig config = node.config().ha();
     if (!config.enabled()) {
       Optional<Gossip> observed = node.gossip().filter(any -> node.config().discoverRings());
-      return new Pairs(
-          () ->
-              observed.flatMap(
-                  it -> MimirPairs.status(it.store().keyValues(), node.world().now())));
+      return new Pairs(() ->
+          observed.flatMap(it -> MimirPairs.status(it.store().keyValues(), node.world().now())));
     }
     World world = node.gossip().map(it -> it.store().world()).orElse(node.world());
     var file = ValueFile.of(node.world(), node.dataDir(), fileName, ElectedReplicasCodec.INSTANCE);
@@ -69,16 +67,15 @@ public final class Pairs implements Feature {
                     node.metrics());
     Receivers receivers = Receivers.of(config);
     HaRuntime runtime =
-        node.create(
-            () ->
-                new HaRuntime(
-                    config,
-                    SharedTargets.warning(node.config()).stream().toList(),
-                    world,
-                    elections,
-                    receivers,
-                    node.answers(),
-                    node.metrics()));
+        node.create(() ->
+            new HaRuntime(
+                config,
+                SharedTargets.warning(node.config()).stream().toList(),
+                world,
+                elections,
+                receivers,
+                node.answers(),
+                node.metrics()));
     try {
       runtime.listen().toCompletableFuture().join();
     } catch (RuntimeException portTaken) {
@@ -126,12 +123,11 @@ public final class Pairs implements Feature {
             node.metrics());
     gossip
         .store()
-        .listenToPeers(
-            peer -> {
-              if (!peer.state().reachable() && !Mesh.isOtherProgram(peer.id())) {
-                elections.lost(peer.id());
-              }
-            });
+        .listenToPeers(peer -> {
+          if (!peer.state().reachable() && !Mesh.isOtherProgram(peer.id())) {
+            elections.lost(peer.id());
+          }
+        });
     return elections;
   }
 

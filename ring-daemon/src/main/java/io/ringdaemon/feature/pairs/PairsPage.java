@@ -56,25 +56,23 @@ record PairsPage(PairSource source) {
   static List<Finding> problems(
       Optional<StoreTrouble> trouble, Optional<Finding> undelivered, Instant now) {
     Optional<Finding> store =
-        trouble.map(
-            it ->
-                new Finding(
-                    ProblemCode.STORE_UNAVAILABLE,
-                    Level.WARNING,
-                    "store",
-                    it.sentence(now),
-                    "The last known elections stay in use, but no other replica can be elected.",
-                    "Check the store and the network."));
+        trouble.map(it ->
+            new Finding(
+                ProblemCode.STORE_UNAVAILABLE,
+                Level.WARNING,
+                "store",
+                it.sentence(now),
+                "The last known elections stay in use, but no other replica can be elected.",
+                "Check the store and the network."));
     return Stream.concat(undelivered.stream(), store.stream()).toList();
   }
 
   HaStatus status() {
     return source
         .status()
-        .orElseThrow(
-            () ->
-                HttpProblem.notFound(
-                    "The proxy for Prometheus pairs is off on this node. Set ha.enabled, see docs/prometheus-ha.md."));
+        .orElseThrow(() ->
+            HttpProblem.notFound(
+                "The proxy for Prometheus pairs is off on this node. Set ha.enabled, see docs/prometheus-ha.md."));
   }
 
   /** {@code isRefreshed}: whether the other daemons have just said which samples they have seen. */
@@ -168,18 +166,16 @@ record PairsPage(PairSource source) {
     }
     return source
         .change(cluster(key), replica)
-        .thenApply(
-            known -> {
-              if (!known) {
-                throw HttpProblem.notFound("there is no cluster " + key);
-              }
-              String what = replica.isEmpty() ? "forget" : "elect replica=" + replica;
-              LOG.log(
-                  System.Logger.Level.INFO, "{0} cluster={1} by={2}", what, key, request.actor());
-              return replica.isEmpty()
-                  ? key + " was forgotten."
-                  : "%s was elected for %s.".formatted(replica, key);
-            });
+        .thenApply(known -> {
+          if (!known) {
+            throw HttpProblem.notFound("there is no cluster " + key);
+          }
+          String what = replica.isEmpty() ? "forget" : "elect replica=" + replica;
+          LOG.log(System.Logger.Level.INFO, "{0} cluster={1} by={2}", what, key, request.actor());
+          return replica.isEmpty()
+              ? key + " was forgotten."
+              : "%s was elected for %s.".formatted(replica, key);
+        });
   }
 
   private static boolean isReplica(String name) {

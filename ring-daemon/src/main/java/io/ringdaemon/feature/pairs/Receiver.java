@@ -192,46 +192,43 @@ final class Receiver {
       Map<String, String> headers, byte[] body, int attempt) {
     int before = failed.get();
     return post(headers, body, true)
-        .exceptionallyCompose(
-            failure -> {
-              if (Failures.hasCause(failure, ConnectException.class)) {
-                failed.compareAndSet(before, (before + 1) % addresses);
-                if (attempt < addresses) {
-                  return connect(headers, body, attempt + 1);
-                }
-              }
-              return CompletableFuture.failedFuture(failure);
-            });
+        .exceptionallyCompose(failure -> {
+          if (Failures.hasCause(failure, ConnectException.class)) {
+            failed.compareAndSet(before, (before + 1) % addresses);
+            if (attempt < addresses) {
+              return connect(headers, body, attempt + 1);
+            }
+          }
+          return CompletableFuture.failedFuture(failure);
+        });
   }
 
   private CompletableFuture<Response> post(
       Map<String, String> headers, byte[] body, boolean mayRepeat) {
     CompletableFuture<Response> answer = new CompletableFuture<>();
     pool.acquire()
-        .addListener(
-            (Future<Channel> acquired) -> {
-              if (acquired.isSuccess()) {
-                Channel channel = acquired.getNow();
-                Exchanges exchanges = channel.pipeline().get(Exchanges.class);
-                if (exchanges == null) { // it was closed just now
-                  var unused = pool.release(channel);
-                  answer.completeExceptionally(new StaleConnectionException(name()));
-                } else {
-                  exchanges.begin(channel, request(headers, body), answer);
-                }
-              } else {
-                answer.completeExceptionally(
-                    new UnreachableException(
-                        "can't connect to " + name() + ": " + Failures.message(acquired.cause()),
-                        acquired.cause()));
-              }
-            });
+        .addListener((Future<Channel> acquired) -> {
+          if (acquired.isSuccess()) {
+            Channel channel = acquired.getNow();
+            Exchanges exchanges = channel.pipeline().get(Exchanges.class);
+            if (exchanges == null) { // it was closed just now
+              var unused = pool.release(channel);
+              answer.completeExceptionally(new StaleConnectionException(name()));
+            } else {
+              exchanges.begin(channel, request(headers, body), answer);
+            }
+          } else {
+            answer.completeExceptionally(
+                new UnreachableException(
+                    "can't connect to " + name() + ": " + Failures.message(acquired.cause()),
+                    acquired.cause()));
+          }
+        });
     return mayRepeat
-        ? answer.exceptionallyCompose(
-            failure ->
-                failure instanceof StaleConnectionException
-                    ? post(headers, body, false)
-                    : CompletableFuture.failedFuture(failure))
+        ? answer.exceptionallyCompose(failure ->
+            failure instanceof StaleConnectionException
+                ? post(headers, body, false)
+                : CompletableFuture.failedFuture(failure))
         : answer;
   }
 

@@ -80,18 +80,17 @@ final class Receivers implements AutoCloseable {
       Map<String, String> headers, byte[] body, int index, int attempt, String earlier) {
     return all.get(index)
         .post(headers, body)
-        .exceptionallyCompose(
-            failure -> {
-              Throwable cause = Failures.unwrapped(failure);
-              String causes = earlier + Failures.message(cause);
-              int next = (index + 1) % all.size();
-              preferred = next;
-              // A receiver that was reached may have stored the samples, so only the sender
-              // repeats.
-              return cause instanceof Receiver.UnreachableException && attempt < all.size()
-                  ? post(headers, body, next, attempt + 1, causes + "; ")
-                  : CompletableFuture.failedFuture(new IOException(causes, cause));
-            });
+        .exceptionallyCompose(failure -> {
+          Throwable cause = Failures.unwrapped(failure);
+          String causes = earlier + Failures.message(cause);
+          int next = (index + 1) % all.size();
+          preferred = next;
+          // A receiver that was reached may have stored the samples, so only the sender
+          // repeats.
+          return cause instanceof Receiver.UnreachableException && attempt < all.size()
+              ? post(headers, body, next, attempt + 1, causes + "; ")
+              : CompletableFuture.failedFuture(new IOException(causes, cause));
+        });
   }
 
   /**

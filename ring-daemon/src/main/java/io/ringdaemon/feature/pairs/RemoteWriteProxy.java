@@ -175,12 +175,11 @@ final class RemoteWriteProxy implements HttpHandler {
       work = CompletableFuture.failedFuture(refused);
     }
     var unused =
-        work.whenComplete(
-            (response, failure) -> {
-              Response sent = failure == null ? response : problem(Failures.unwrapped(failure));
-              count(sent.status());
-              answer.complete(sent);
-            });
+        work.whenComplete((response, failure) -> {
+          Response sent = failure == null ? response : problem(Failures.unwrapped(failure));
+          count(sent.status());
+          answer.complete(sent);
+        });
     return answer;
   }
 
@@ -220,10 +219,9 @@ final class RemoteWriteProxy implements HttpHandler {
     }
     WriteFormat format =
         WriteFormat.of(request.header("content-type").orElse(""))
-            .orElseThrow(
-                () ->
-                    new HttpProblem(
-                        415, "The Content-Type must be application/x-protobuf, for remote write."));
+            .orElseThrow(() ->
+                new HttpProblem(
+                    415, "The Content-Type must be application/x-protobuf, for remote write."));
     if (!request.header("content-encoding").orElse("snappy").equalsIgnoreCase("snappy")) {
       throw new HttpProblem(415, "The Content-Encoding must be snappy.");
     }
@@ -322,14 +320,13 @@ final class RemoteWriteProxy implements HttpHandler {
       }
     }
     boolean keepsAny = verdicts.containsValue(Verdict.ACCEPT);
-    arrivals.forEach(
-        (source, arrival) -> {
-          // If a request has samples of both replicas, holding it back would prolong the outage.
-          if (verdicts.get(source) == Verdict.UNDECIDED
-              || (!keepsAny && tracker.mustKeep(incoming.tenant, source.cluster(), arrival))) {
-            undecided.put(source, arrival);
-          }
-        });
+    arrivals.forEach((source, arrival) -> {
+      // If a request has samples of both replicas, holding it back would prolong the outage.
+      if (verdicts.get(source) == Verdict.UNDECIDED
+          || (!keepsAny && tracker.mustKeep(incoming.tenant, source.cluster(), arrival))) {
+        undecided.put(source, arrival);
+      }
+    });
     Content kept = new Content();
     Content dropped = new Content();
     Optional<Source> duplicate = Optional.empty();
@@ -407,23 +404,21 @@ final class RemoteWriteProxy implements HttpHandler {
     return receivers
         .post(headers, outgoing.body)
         .thenApply(response -> ReceiverAnswer.of(incoming.format, outgoing.kept.values(), response))
-        .whenComplete(
-            (answer, failure) -> {
-              ended(incoming.tenant, outgoing.accepted, answer);
-              if (outgoing.kept.values() > 0) { // metadata can succeed while all samples fail
-                report(answer, failure);
-              }
-              if (answer != null && CONFLICT.matcher(textOf(answer)).find()) {
-                senders.onConflict(incoming.tenant, outgoing.ownLabels);
-              }
-            })
-        .thenApply(
-            answer -> {
-              forwarded.add(answer.stored());
-              Response response = answer.response();
-              return withRefusal(
-                  response.with(written(response.headers(), outgoing.dropped)), outgoing.refusal);
-            });
+        .whenComplete((answer, failure) -> {
+          ended(incoming.tenant, outgoing.accepted, answer);
+          if (outgoing.kept.values() > 0) { // metadata can succeed while all samples fail
+            report(answer, failure);
+          }
+          if (answer != null && CONFLICT.matcher(textOf(answer)).find()) {
+            senders.onConflict(incoming.tenant, outgoing.ownLabels);
+          }
+        })
+        .thenApply(answer -> {
+          forwarded.add(answer.stored());
+          Response response = answer.response();
+          return withRefusal(
+              response.with(written(response.headers(), outgoing.dropped)), outgoing.refusal);
+        });
   }
 
   /** Tells the tracker how a request ended. {@code answer} is null if none came. */
@@ -432,28 +427,25 @@ final class RemoteWriteProxy implements HttpHandler {
     long nanos = world.nanoTime();
     Instant now = world.now();
     Outcome outcome = answer == null ? Outcome.TO_BE_REPEATED : answer.outcome();
-    accepted.forEach(
-        (source, arrival) -> {
-          String cluster = source.cluster();
-          boolean givesWay =
-              outcome == Outcome.REFUSED
-                  || (outcome == Outcome.REFUSED_OR_PARTLY_STORED
-                      && tracker.isStandbyWorthTrying(tenant, cluster, now));
-          if (outcome == Outcome.TO_BE_REPEATED) {
-            Duration age =
-                Duration.between(Instant.ofEpochMilli(Math.max(0, arrival.newest())), now);
-            String asked =
-                answer == null ? "" : answer.response().headers().getOrDefault("retry-after", "");
-            tracker.failed(
-                tenant, cluster, source.replica(), age, RetryAfter.parse(asked, now), nanos);
-          } else if (!givesWay) {
-            tracker.confirmed(tenant, cluster, nanos, now.toEpochMilli());
-          }
-          if (answer != null && answer.isDelivered()) {
-            tracker.stored(tenant, cluster, source.replica());
-          }
-          tracker.delivered(tenant, cluster, source.replica(), givesWay, nanos);
-        });
+    accepted.forEach((source, arrival) -> {
+      String cluster = source.cluster();
+      boolean givesWay =
+          outcome == Outcome.REFUSED
+              || (outcome == Outcome.REFUSED_OR_PARTLY_STORED
+                  && tracker.isStandbyWorthTrying(tenant, cluster, now));
+      if (outcome == Outcome.TO_BE_REPEATED) {
+        Duration age = Duration.between(Instant.ofEpochMilli(Math.max(0, arrival.newest())), now);
+        String asked =
+            answer == null ? "" : answer.response().headers().getOrDefault("retry-after", "");
+        tracker.failed(tenant, cluster, source.replica(), age, RetryAfter.parse(asked, now), nanos);
+      } else if (!givesWay) {
+        tracker.confirmed(tenant, cluster, nanos, now.toEpochMilli());
+      }
+      if (answer != null && answer.isDelivered()) {
+        tracker.stored(tenant, cluster, source.replica());
+      }
+      tracker.delivered(tenant, cluster, source.replica(), givesWay, nanos);
+    });
   }
 
   private void report(ReceiverAnswer answer, @Nullable Throwable failure) {
@@ -509,10 +501,9 @@ final class RemoteWriteProxy implements HttpHandler {
   private static Map<String, String> written(Map<String, String> headers, Content dropped) {
     Map<String, String> written = new HashMap<>();
     Map.of(SAMPLES, dropped.samples, HISTOGRAMS, dropped.histograms, EXEMPLARS, dropped.exemplars)
-        .forEach(
-            (name, more) ->
-                ReceiverAnswer.count(headers, name)
-                    .ifPresent(count -> written.put(name, Long.toString(count + more))));
+        .forEach((name, more) ->
+            ReceiverAnswer.count(headers, name)
+                .ifPresent(count -> written.put(name, Long.toString(count + more))));
     return written;
   }
 }

@@ -146,19 +146,18 @@ final class Senders {
 
     Map<Scrape, Source> run() {
       boolean isRelayed = byLabels.keySet().stream().map(Source::replica).distinct().count() > 1;
-      byLabels.forEach(
-          (source, own) -> {
-            if (isRelayed) {
-              relayed.add(name(source.cluster()), source.replica(), now);
-            }
-            if (contested.of(tenant).contains(source.cluster())) {
-              contested.add(tenant, source.cluster(), now); // for as long as the label exists
-            }
-            if (own.stream().anyMatch(it -> it.upTime().isPresent())) {
-              clustersOfReplica.add(name(source.replica()), source.cluster(), now);
-              replicasOfCluster.add(name(source.cluster()), source.replica(), now);
-            }
-          });
+      byLabels.forEach((source, own) -> {
+        if (isRelayed) {
+          relayed.add(name(source.cluster()), source.replica(), now);
+        }
+        if (contested.of(tenant).contains(source.cluster())) {
+          contested.add(tenant, source.cluster(), now); // for as long as the label exists
+        }
+        if (own.stream().anyMatch(it -> it.upTime().isPresent())) {
+          clustersOfReplica.add(name(source.replica()), source.cluster(), now);
+          replicasOfCluster.add(name(source.cluster()), source.replica(), now);
+        }
+      });
       List<Source> doubtful = byLabels.keySet().stream().filter(this::mayBeOwnLabel).toList();
       if (doubtful.isEmpty()) {
         return Map.of();
@@ -208,10 +207,8 @@ final class Senders {
       return own.size() > 1
           && replicasOfCluster.of(name(source.cluster())).stream()
               .map(replica -> clustersOfReplica.of(name(replica)))
-              .anyMatch(
-                  other ->
-                      other.size() > 1
-                          && other.stream().filter(own::contains).limit(2).count() == 1);
+              .anyMatch(other ->
+                  other.size() > 1 && other.stream().filter(own::contains).limit(2).count() == 1);
     }
 
     /** The rules 2 and 3, for a label that names no pair. */

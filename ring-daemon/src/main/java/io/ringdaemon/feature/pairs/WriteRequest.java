@@ -302,11 +302,8 @@ abstract class WriteRequest {
         IntStream.concat(
                 IntStream.of(one.previous < 0 ? -1 : series.get(one.previous, SOURCE)),
                 IntStream.range(0, sources.size()))
-            .filter(
-                it ->
-                    it >= 0
-                        && contents.get(it).isSignOfLife
-                        && sources.get(it).replica.equals(replica))
+            .filter(it ->
+                it >= 0 && contents.get(it).isSignOfLife && sources.get(it).replica.equals(replica))
             .findFirst()
             .orElse(labeled);
     series.set(one.row, SOURCE, sender);

@@ -135,10 +135,9 @@ record ListBody(PoolEdit edit, Optional<String> ifMatch) {
       bytes += before == null ? (name + data).getBytes(StandardCharsets.UTF_8).length : 0;
     }
     PoolLimits.tooLong(items.size(), bytes)
-        .ifPresent(
-            why -> {
-              throw new HttpProblem(422, why).ofType("pool-full");
-            });
+        .ifPresent(why -> {
+          throw new HttpProblem(422, why).ofType("pool-full");
+        });
     PoolEdit.Builder edit = PoolEdit.newBuilder().addAllItems(items.keySet());
     if (!items.values().stream().allMatch(String::isEmpty)) {
       // The data is added as bytes, because strings can take twice the memory.

@@ -190,13 +190,11 @@ final class PoolApi {
     String name = request.pathParam("item");
     return pool.item(name)
         .map(item -> Json.response(200, json(pool, item, request)))
-        .orElseThrow(
-            () ->
-                HttpProblem.notFound(
-                        "The pool %s has no item %s."
-                            .formatted(
-                                pool.name(), Printable.text(Passwords.masked(name), 200, '?')))
-                    .ofType("unknown-item"));
+        .orElseThrow(() ->
+            HttpProblem.notFound(
+                    "The pool %s has no item %s."
+                        .formatted(pool.name(), Printable.text(Passwords.masked(name), 200, '?')))
+                .ofType("unknown-item"));
   }
 
   private static WorkerJson json(PoolView pool, PoolWorker worker, Request request) {
@@ -267,13 +265,12 @@ final class PoolApi {
     PoolEdit.Builder nothing = PoolEdit.newBuilder().setVerb(PoolEdit.Verb.ADD).setForce(true);
     return requests
         .decide(conditional(request, body.ifMatch()).setEdit(nothing))
-        .thenApply(
-            found -> {
-              if (refusesNewPools && found.getDecision() == PoolResult.Decision.NO_POOL) {
-                throw new HttpProblem(422, DaemonConfig.KEEPS_NOTHING);
-              }
-              return found;
-            });
+        .thenApply(found -> {
+          if (refusesNewPools && found.getDecision() == PoolResult.Decision.NO_POOL) {
+            throw new HttpProblem(422, DaemonConfig.KEEPS_NOTHING);
+          }
+          return found;
+        });
   }
 
   CompletionStage<Response> patch(Request request) {
@@ -301,19 +298,18 @@ final class PoolApi {
     ListBody body = ListBody.creation(request.body());
     PoolEdit edit = body.edit().toBuilder().setVerb(PoolEdit.Verb.CREATE).build();
     return findBeforeCreation(request, body)
-        .thenCompose(
-            found -> {
-              if (found.getDecision() != PoolResult.Decision.NO_POOL) {
-                return changed(request, done(found), 0).now();
-              }
-              if (!workersMayCreate && !request.mayChange()) {
-                throw new HttpProblem(
-                    403,
-                    "There is no pool %1$s, and a worker's token may not create it. Run \"ring-daemon pool %1$s --items=FILE\", or set pools.workers_may_create: true on this daemon."
-                        .formatted(request.pathParam("pool")));
-              }
-              return edit(request, new ListBody(edit, body.ifMatch()));
-            })
+        .thenCompose(found -> {
+          if (found.getDecision() != PoolResult.Decision.NO_POOL) {
+            return changed(request, done(found), 0).now();
+          }
+          if (!workersMayCreate && !request.mayChange()) {
+            throw new HttpProblem(
+                403,
+                "There is no pool %1$s, and a worker's token may not create it. Run \"ring-daemon pool %1$s --items=FILE\", or set pools.workers_may_create: true on this daemon."
+                    .formatted(request.pathParam("pool")));
+          }
+          return edit(request, new ListBody(edit, body.ifMatch()));
+        })
         .thenCompose(
             response -> noteOtherList(request, edit.getItemsList()).thenApply(any -> response));
   }

@@ -262,12 +262,11 @@ final class PoolPage {
   /** The latest loss comes first. */
   private List<Former> formerItems(String worker) {
     return pool.items().stream()
-        .flatMap(
-            item ->
-                pool.formerTerms(item.name()).stream()
-                    .filter(term -> term.worker().equals(worker))
-                    .limit(1)
-                    .map(term -> new Former(item, term)))
+        .flatMap(item ->
+            pool.formerTerms(item.name()).stream()
+                .filter(term -> term.worker().equals(worker))
+                .limit(1)
+                .map(term -> new Former(item, term)))
         .sorted(Comparator.comparing((Former it) -> it.term.until()).reversed())
         .toList();
   }

@@ -39,11 +39,10 @@ final class PoolPages {
         .shown()
         .filter(
             ring -> !pools.isEmpty() || !ring.member().incomplete().isEmpty() || ring.isStalled())
-        .map(
-            ring ->
-                WITHOUT_PROBLEMS
-                    .withProblems(PoolProblems.of(ring, pools))
-                    .withCard(() -> card(ring, pools)));
+        .map(ring ->
+            WITHOUT_PROBLEMS
+                .withProblems(PoolProblems.of(ring, pools))
+                .withCard(() -> card(ring, pools)));
   }
 
   void routes(Router router, DaemonState state) {
@@ -69,11 +68,10 @@ final class PoolPages {
         WELL,
         pools.stream().map(PoolPages::line).toList(),
         pools.stream()
-            .flatMap(
-                it ->
-                    Terms.of(ring, it)
-                        .takeovers("Pool " + it.name(), new PoolLinks(it)::event)
-                        .stream())
+            .flatMap(it ->
+                Terms.of(ring, it)
+                    .takeovers("Pool " + it.name(), new PoolLinks(it)::event)
+                    .stream())
             .toList());
   }
 

@@ -84,17 +84,16 @@ final class NumberedIds {
                 name,
                 () -> send(arbiter.get(), RESERVE, name),
                 (from, reserved) -> conclude(name, reserved))
-            .thenAccept(
-                isAnswered -> {
-                  if (!isAnswered) {
-                    LOG.log(
-                        Level.INFO,
-                        "{0} is given out without a reservation, because {1} hasn''t answered",
-                        name,
-                        arbiter.get().name());
-                    conclude(name, true);
-                  }
-                });
+            .thenAccept(isAnswered -> {
+              if (!isAnswered) {
+                LOG.log(
+                    Level.INFO,
+                    "{0} is given out without a reservation, because {1} hasn''t answered",
+                    name,
+                    arbiter.get().name());
+                conclude(name, true);
+              }
+            });
     return answer;
   }
 

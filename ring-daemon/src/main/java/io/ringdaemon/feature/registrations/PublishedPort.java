@@ -35,13 +35,11 @@ final class PublishedPort {
     return limit -> {
       HostPort published = published();
       return connect(published, limit)
-          .thenCompose(
-              failure ->
-                  failure.isEmpty()
-                      ? PASSED
-                      : onlyOnLoopback(published, limit)
-                          .thenApply(
-                              why -> why.isEmpty() ? failure + " (" + published + ")" : why));
+          .thenCompose(failure ->
+              failure.isEmpty()
+                  ? PASSED
+                  : onlyOnLoopback(published, limit)
+                      .thenApply(why -> why.isEmpty() ? failure + " (" + published + ")" : why));
     };
   }
 
@@ -53,30 +51,27 @@ final class PublishedPort {
     return limit ->
         check
             .ask(limit)
-            .thenCompose(
-                failure ->
-                    failure.isEmpty()
-                        ? onlyOnLoopback(published(), limit)
-                        : CompletableFuture.completedStage(failure));
+            .thenCompose(failure ->
+                failure.isEmpty()
+                    ? onlyOnLoopback(published(), limit)
+                    : CompletableFuture.completedStage(failure));
   }
 
   /** Completes with the failure, or an empty text if that isn't the case. */
   private CompletionStage<String> onlyOnLoopback(HostPort published, Duration limit) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          if (!isOfThisHost(published.host()) || isOpen(published, limit)) {
-            return "";
-          }
-          return Stream.of("127.0.0.1", "::1")
-              .filter(loopback -> isOpen(new HostPort(loopback, published.port()), limit))
-              .findFirst()
-              .filter(loopback -> !isOpen(published, limit)) // the program may have just started
-              .map(
-                  loopback ->
-                      "the program listens only on loopback, but the ring shows %s. Let it listen on that address, or use --address=%s"
-                          .formatted(published, loopback))
-              .orElse("");
-        });
+    return CompletableFuture.supplyAsync(() -> {
+      if (!isOfThisHost(published.host()) || isOpen(published, limit)) {
+        return "";
+      }
+      return Stream.of("127.0.0.1", "::1")
+          .filter(loopback -> isOpen(new HostPort(loopback, published.port()), limit))
+          .findFirst()
+          .filter(loopback -> !isOpen(published, limit)) // the program may have just started
+          .map(loopback ->
+              "the program listens only on loopback, but the ring shows %s. Let it listen on that address, or use --address=%s"
+                  .formatted(published, loopback))
+          .orElse("");
+    });
   }
 
   private static boolean isOfThisHost(String host) {

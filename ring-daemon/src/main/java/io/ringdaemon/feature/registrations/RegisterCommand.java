@@ -195,23 +195,20 @@ public final class RegisterCommand extends CliCommand {
     String instance = renewer.request().id();
     return Candidate.of(ring)
         .instance(instance)
-        .onlyWhile(
-            () ->
-                renewer.request().state() == InstanceState.ACTIVE
-                    && renewer.request().failing().isEmpty())
+        .onlyWhile(() ->
+            renewer.request().state() == InstanceState.ACTIVE
+                && renewer.request().failing().isEmpty())
         .lease(ttl().compareTo(LeaseTimes.MIN) < 0 ? LeaseTimes.MIN : ttl())
-        .transport(
-            (method, path, json, timeout) ->
-                new PoolTransport.Response(200, client.call(method, path, json, timeout)))
+        .transport((method, path, json, timeout) ->
+            new PoolTransport.Response(200, client.call(method, path, json, timeout)))
         .log((level, text) -> say(text))
-        .start(
-            term -> {
-              say("%s leads the ring %s, with epoch %d.".formatted(instance, ring, term.epoch()));
-              while (term.await(Duration.ofHours(1))) {
-                // the program doesn't know of the term
-              }
-              say("%s no longer leads the ring %s.".formatted(instance, ring));
-            });
+        .start(term -> {
+          say("%s leads the ring %s, with epoch %d.".formatted(instance, ring, term.epoch()));
+          while (term.await(Duration.ofHours(1))) {
+            // the program doesn't know of the term
+          }
+          say("%s no longer leads the ring %s.".formatted(instance, ring));
+        });
   }
 
   private static Optional<Duration> daemonWait() {
@@ -255,13 +252,10 @@ public final class RegisterCommand extends CliCommand {
   }
 
   private Duration ttl() {
-    return ttl.map(
-            text ->
-                RegistrationBody.ttl(text)
-                    .orElseThrow(
-                        () ->
-                            usage(
-                                "Invalid --ttl \"" + text + "\": use a duration from 1s to 10m.")))
+    return ttl.map(text ->
+            RegistrationBody.ttl(text)
+                .orElseThrow(
+                    () -> usage("Invalid --ttl \"" + text + "\": use a duration from 1s to 10m.")))
         .orElse(RegistrationBody.DEFAULT_TTL);
   }
 

@@ -153,12 +153,11 @@ public final class Registrations implements Feature {
             .handleAsync(
                 (confirmation, failure) -> failure == null ? json(confirmation) : refuse(failure),
                 answers);
-    response.whenComplete(
-        (sent, failure) -> {
-          if (response.isCancelled()) { // the client has disconnected
-            begun.thenAccept(answer -> answer.cancel(false));
-          }
-        });
+    response.whenComplete((sent, failure) -> {
+      if (response.isCancelled()) { // the client has disconnected
+        begun.thenAccept(answer -> answer.cancel(false));
+      }
+    });
     return response;
   }
 
@@ -173,14 +172,13 @@ public final class Registrations implements Feature {
     }
     return ids.get()
         .reserve(wanted.ring(), wanted.id())
-        .thenAccept(
-            reserved -> {
-              if (!reserved) {
-                throw idTaken(
-                    "Another process has just registered the ID \"%s\" at another daemon."
-                        .formatted(wanted.id()));
-              }
-            });
+        .thenAccept(reserved -> {
+          if (!reserved) {
+            throw idTaken(
+                "Another process has just registered the ID \"%s\" at another daemon."
+                    .formatted(wanted.id()));
+          }
+        });
   }
 
   private static HttpProblem idTaken(String detail) {
@@ -255,10 +253,9 @@ public final class Registrations implements Feature {
           "\"%s\" is a ring of daemons, so processes can't register in it. Use another name."
               .formatted(name));
     }
-    return registrar.orElseThrow(
-        () ->
-            notOfApplications(
-                "Rings of applications need gossip, but this daemon keeps all its rings in etcd or Consul. Set memberlist.join_through_store: true on all hosts: see docs/peers.md, \"Through etcd or Consul\"."));
+    return registrar.orElseThrow(() ->
+        notOfApplications(
+            "Rings of applications need gossip, but this daemon keeps all its rings in etcd or Consul. Set memberlist.join_through_store: true on all hosts: see docs/peers.md, \"Through etcd or Consul\"."));
   }
 
   private static HttpProblem notOfApplications(String detail) {

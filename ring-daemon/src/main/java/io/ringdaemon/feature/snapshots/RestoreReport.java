@@ -33,15 +33,13 @@ record RestoreReport(
    */
   RestoreReport after(Map<String, Map<String, Effect>> found) {
     Map<String, Map<String, Effect>> done = new LinkedHashMap<>();
-    found.forEach(
-        (table, names) -> {
-          Map<String, Effect> merged = new TreeMap<>(effects.getOrDefault(table, Map.of()));
-          names.forEach(
-              (name, effect) ->
-                  merged.merge(
-                      name, effect, (planned, actual) -> actual == Effect.SAME ? planned : actual));
-          done.put(table, merged);
-        });
+    found.forEach((table, names) -> {
+      Map<String, Effect> merged = new TreeMap<>(effects.getOrDefault(table, Map.of()));
+      names.forEach((name, effect) ->
+          merged.merge(
+              name, effect, (planned, actual) -> actual == Effect.SAME ? planned : actual));
+      done.put(table, merged);
+    });
     return new RestoreReport(content, done, replace);
   }
 
@@ -58,9 +56,8 @@ record RestoreReport(
   /** One for each entry of the file, and for each ring. */
   private List<Row> rows() {
     List<Row> rows = new ArrayList<>();
-    effects.forEach(
-        (table, names) ->
-            names.forEach((name, effect) -> rows.add(new Row(table, name, word(table, effect)))));
+    effects.forEach((table, names) ->
+        names.forEach((name, effect) -> rows.add(new Row(table, name, word(table, effect)))));
     for (SnapshotPart table : content.getTablesList()) {
       table.getEntriesList().stream()
           .filter(SnapshotEntry::getHeld)
@@ -130,13 +127,12 @@ record RestoreReport(
     ObjectNode json = JsonTree.NODES.objectNode();
     ArrayNode entries = json.putArray("entries");
     rows()
-        .forEach(
-            row ->
-                entries
-                    .addObject()
-                    .put("table", row.table)
-                    .put("name", row.name)
-                    .put("action", row.action));
+        .forEach(row ->
+            entries
+                .addObject()
+                .put("table", row.table)
+                .put("name", row.name)
+                .put("action", row.action));
     return json;
   }
 }

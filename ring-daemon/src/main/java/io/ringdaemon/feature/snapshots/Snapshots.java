@@ -92,17 +92,12 @@ public final class Snapshots implements Feature {
     this.epochs =
         electing.stream()
             .findFirst()
-            .map(
-                first -> {
-                  var port =
-                      new SnapshotPort(
-                          world,
-                          first,
-                          first.config().key(),
-                          null,
-                          new LeaderEpochs(world, electing));
-                  return new Place("rings", first.ring().name(), List.of(), port::submit);
-                });
+            .map(first -> {
+              var port =
+                  new SnapshotPort(
+                      world, first, first.config().key(), null, new LeaderEpochs(world, electing));
+              return new Place("rings", first.ring().name(), List.of(), port::submit);
+            });
   }
 
   @Override
@@ -115,11 +110,10 @@ public final class Snapshots implements Feature {
   /** The epochs come last, because restoring them can cause an election. */
   private Stream<Place> places() {
     Place last =
-        epochs.orElseThrow(
-            () ->
-                new HttpProblem(
-                    422,
-                    "This daemon takes part in no election, so it doesn't know the cluster's data. Use the daemon of another host."));
+        epochs.orElseThrow(() ->
+            new HttpProblem(
+                422,
+                "This daemon takes part in no election, so it doesn't know the cluster's data. Use the daemon of another host."));
     return Stream.concat(
         sources.stream().flatMap(source -> source.snapshotPlaces().stream()), Stream.of(last));
   }
@@ -142,10 +136,9 @@ public final class Snapshots implements Feature {
     }
     Place place =
         places()
-            .filter(
-                it ->
-                    it.table().equals(request.pathParam("table"))
-                        && body.text("ring").orElse(it.ring()).equals(it.ring()))
+            .filter(it ->
+                it.table().equals(request.pathParam("table"))
+                    && body.text("ring").orElse(it.ring()).equals(it.ring()))
             .findFirst()
             .orElseThrow(() -> HttpProblem.notFound("This daemon has no such table in that ring."));
     var result =
@@ -191,12 +184,10 @@ public final class Snapshots implements Feature {
     SnapshotResult result =
         answer
             .effect()
-            .orElseThrow(
-                () ->
-                    new HttpProblem(
-                            503,
-                            "The cluster isn't ready: " + answer.why().replaceFirst("\\.?$", "."))
-                        .withHeader("Retry-After", "1"));
+            .orElseThrow(() ->
+                new HttpProblem(
+                        503, "The cluster isn't ready: " + answer.why().replaceFirst("\\.?$", "."))
+                    .withHeader("Retry-After", "1"));
     if (!result.getRefusal().isEmpty()) {
       throw new HttpProblem(422, result.getRefusal());
     }

@@ -96,19 +96,18 @@ final class Groups {
     Map<?, ?> written = map(tree, line, "labels by name");
     expect(written.size() <= MAX_LABELS, line, "at most " + MAX_LABELS + " labels");
     Map<String, String> labels = new LinkedHashMap<>();
-    written.forEach(
-        (key, value) -> {
-          String name = text(key, line, "a name");
-          expect(!name.isEmpty(), line, "a name for each label");
-          if (notLegacy.isEmpty() && !LEGACY_NAME.matcher(name).matches()) {
-            notLegacy =
-                "line %d: Prometheus 2 refuses the label name \"%s\": use a-z, A-Z, 0-9 and _, and no digit first"
-                    .formatted(line, name);
-          }
-          String text = text(value, line, "text for the label " + name);
-          take(name.length() + text.length() + 6L); // with quotes and separators
-          labels.put(name, text);
-        });
+    written.forEach((key, value) -> {
+      String name = text(key, line, "a name");
+      expect(!name.isEmpty(), line, "a name for each label");
+      if (notLegacy.isEmpty() && !LEGACY_NAME.matcher(name).matches()) {
+        notLegacy =
+            "line %d: Prometheus 2 refuses the label name \"%s\": use a-z, A-Z, 0-9 and _, and no digit first"
+                .formatted(line, name);
+      }
+      String text = text(value, line, "text for the label " + name);
+      take(name.length() + text.length() + 6L); // with quotes and separators
+      labels.put(name, text);
+    });
     if (!file.isEmpty()) {
       labels.put("__meta_filepath", file);
     }

@@ -31,11 +31,10 @@ record Shares(
                     .toArray());
     Owners found = new Owners();
     Map<String, List<Target>> byOwner = new TreeMap<>();
-    targets.forEach(
-        target ->
-            byOwner
-                .computeIfAbsent(owner(servers, target, found), any -> new ArrayList<>())
-                .add(target));
+    targets.forEach(target ->
+        byOwner
+            .computeIfAbsent(owner(servers, target, found), any -> new ArrayList<>())
+            .add(target));
     return new Shares(ring, skipped, targets, byOwner);
   }
 
@@ -56,16 +55,14 @@ record Shares(
 
   List<Move> movesSince(Shares before, Instant now) {
     List<Move> moves = new ArrayList<>();
-    byOwner.forEach(
-        (to, share) ->
-            of(before.ring, before.skipped, share)
-                .byOwner
-                .forEach(
-                    (from, moved) -> {
-                      if (!from.equals(to)) {
-                        moves.add(new Move(now, from, to, moved.size()));
-                      }
-                    }));
+    byOwner.forEach((to, share) ->
+        of(before.ring, before.skipped, share)
+            .byOwner
+            .forEach((from, moved) -> {
+              if (!from.equals(to)) {
+                moves.add(new Move(now, from, to, moved.size()));
+              }
+            }));
     return moves;
   }
 }

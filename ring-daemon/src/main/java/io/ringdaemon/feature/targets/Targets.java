@@ -65,21 +65,20 @@ public final class Targets implements Feature {
     List<TargetList> lists = new ArrayList<>();
     node.config()
         .targets()
-        .forEach(
-            (name, config) -> {
-              RingMember member =
-                  Objects.requireNonNull(rings.get(config.ringIn(node.config()))).member();
-              TargetList list =
-                  new TargetList(
-                      name,
-                      new Sources(config, memory, read -> factory.newThread(read).start()),
-                      node.world(),
-                      member.config().selfId(),
-                      member.ring());
-              lists.add(list);
-              AtomicLong announced = new AtomicLong();
-              repeat(threads, () -> follow(list, member, announced, node.world().loop()));
-            });
+        .forEach((name, config) -> {
+          RingMember member =
+              Objects.requireNonNull(rings.get(config.ringIn(node.config()))).member();
+          TargetList list =
+              new TargetList(
+                  name,
+                  new Sources(config, memory, read -> factory.newThread(read).start()),
+                  node.world(),
+                  member.config().selfId(),
+                  member.ring());
+          lists.add(list);
+          AtomicLong announced = new AtomicLong();
+          repeat(threads, () -> follow(list, member, announced, node.world().loop()));
+        });
     if (!lists.isEmpty()) {
       repeat(threads, () -> lists.forEach(list -> list.sources.refresh(node.world().nanoTime())));
     }
@@ -133,16 +132,15 @@ public final class Targets implements Feature {
       }
       list.problems().stream()
           .limit(MAX_PROBLEMS)
-          .forEach(
-              problem ->
-                  problems.add(
-                      new Finding(
-                          ProblemCode.TARGETS_UNSCRAPED,
-                          Finding.Level.WARNING,
-                          "not read",
-                          "Targets of the list %s can't be read: %s.".formatted(list.name, problem),
-                          "The last good content is used, if there was one.",
-                          "Repair the source; it is read again by itself.")));
+          .forEach(problem ->
+              problems.add(
+                  new Finding(
+                      ProblemCode.TARGETS_UNSCRAPED,
+                      Finding.Level.WARNING,
+                      "not read",
+                      "Targets of the list %s can't be read: %s.".formatted(list.name, problem),
+                      "The last good content is used, if there was one.",
+                      "Repair the source; it is read again by itself.")));
     }
     return lists.isEmpty()
         ? Optional.empty()
@@ -166,10 +164,9 @@ public final class Targets implements Feature {
   private Response share(Request request) {
     TargetList list =
         lists.stream()
-            .filter(
-                it ->
-                    it.name.equals(request.pathParam("list"))
-                        && it.shares().ring().name().equals(request.pathParam("name")))
+            .filter(it ->
+                it.name.equals(request.pathParam("list"))
+                    && it.shares().ring().name().equals(request.pathParam("name")))
             .findFirst()
             .orElseThrow(this::notFound);
     boolean utf8Names =
@@ -196,30 +193,27 @@ public final class Targets implements Feature {
 
   @Override
   public Optional<MultiCollector> metrics() {
-    return Optional.of(
-        () ->
-            new Gauges<>(lists, list -> Labels.of("name", list.name))
-                .add(
-                    "ring_daemon_targets",
-                    "Targets in the list, as this node has read it.",
-                    list -> list.shares().targets().size())
-                .add(
-                    "ring_daemon_targets_owned",
-                    "Targets that belong to this host.",
-                    TargetList::owned)
-                .add(
-                    "ring_daemon_targets_unscraped",
-                    "Targets without an owner, or of this host while no server asks for them.",
-                    list -> list.unscraped().size())
-                .add(
-                    "ring_daemon_targets_moved",
-                    "Changes of a target's owner in the last hour.",
-                    list -> list.moves().stream().mapToInt(Shares.Move::count).sum())
-                .add(
-                    "ring_daemon_targets_unreadable_sources",
-                    "Files and URLs of the list that can't be read.",
-                    list -> list.problems().size())
-                .build());
+    return Optional.of(() ->
+        new Gauges<>(lists, list -> Labels.of("name", list.name))
+            .add(
+                "ring_daemon_targets",
+                "Targets in the list, as this node has read it.",
+                list -> list.shares().targets().size())
+            .add(
+                "ring_daemon_targets_owned", "Targets that belong to this host.", TargetList::owned)
+            .add(
+                "ring_daemon_targets_unscraped",
+                "Targets without an owner, or of this host while no server asks for them.",
+                list -> list.unscraped().size())
+            .add(
+                "ring_daemon_targets_moved",
+                "Changes of a target's owner in the last hour.",
+                list -> list.moves().stream().mapToInt(Shares.Move::count).sum())
+            .add(
+                "ring_daemon_targets_unreadable_sources",
+                "Files and URLs of the list that can't be read.",
+                list -> list.problems().size())
+            .build());
   }
 
   @Override

@@ -64,12 +64,11 @@ record TargetsPage(List<TargetList> lists) {
       Shares shares = list.shares();
       shares
           .byOwner()
-          .forEach(
-              (server, share) -> {
-                boolean isScraped =
-                    shares.ring().instance(server).filter(it -> !list.isIdle(it)).isPresent();
-                share.forEach(it -> all.add(new Scraped(list.name, it, server, isScraped)));
-              });
+          .forEach((server, share) -> {
+            boolean isScraped =
+                shares.ring().instance(server).filter(it -> !list.isIdle(it)).isPresent();
+            share.forEach(it -> all.add(new Scraped(list.name, it, server, isScraped)));
+          });
     }
     return new Table<>("Targets", "The lists are empty.", all)
         .text("Target", it -> Passwords.masked(it.target.address()))

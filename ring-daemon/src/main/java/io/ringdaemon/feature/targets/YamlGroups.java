@@ -146,11 +146,10 @@ final class YamlGroups {
       }
     }
     for (Map<?, ?> other : merged) {
-      other.forEach(
-          (key, value) -> {
-            groups.hold(0);
-            map.putIfAbsent(key, value);
-          });
+      other.forEach((key, value) -> {
+        groups.hold(0);
+        map.putIfAbsent(key, value);
+      });
     }
     return map;
   }

@@ -99,14 +99,13 @@ final class EventLog {
 
   private void logDue() {
     long now = millis();
-    open.forEach(
-        (identity, entry) -> {
-          if (entry.isDue(now)) {
-            entry.pause = Math.min(MAX_PAUSE, Math.max(FIRST_PAUSE, 2 * entry.pause));
-            entry.due = now + entry.pause;
-            write(identity, entry);
-          }
-        });
+    open.forEach((identity, entry) -> {
+      if (entry.isDue(now)) {
+        entry.pause = Math.min(MAX_PAUSE, Math.max(FIRST_PAUSE, 2 * entry.pause));
+        entry.due = now + entry.pause;
+        write(identity, entry);
+      }
+    });
     open.values().removeIf(entry -> entry.isOver(now));
     if (!open.isEmpty() && !ticking) {
       ticking = true;

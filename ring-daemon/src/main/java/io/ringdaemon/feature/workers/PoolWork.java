@@ -103,11 +103,10 @@ public record PoolWork(PoolView view, Work.Kind kind, String self) implements Wo
     }
     boolean isInTrouble = pool.failing().contains(item) || pool.history(item).keepsRestarting();
     return pool.holder(item)
-        .map(
-            it ->
-                new Work.Run(
-                    it.worker().getNode(),
-                    isInTrouble ? Long.toString(it.epoch()) : it.worker().getIncarnation()))
+        .map(it ->
+            new Work.Run(
+                it.worker().getNode(),
+                isInTrouble ? Long.toString(it.epoch()) : it.worker().getIncarnation()))
         .or(() -> Optional.of(Work.Run.NOWHERE));
   }
 }

@@ -90,10 +90,9 @@ final class RenewalBody {
       throw body.wrong("instance", "the ID of an instance");
     }
     body.text("fallback")
-        .map(
-            text ->
-                OwnHost.parse(text)
-                    .orElseThrow(() -> body.wrong("fallback", "the \"host\" of the last answer")))
+        .map(text ->
+            OwnHost.parse(text)
+                .orElseThrow(() -> body.wrong("fallback", "the \"host\" of the last answer")))
         .ifPresent(host -> host.addTo(worker, label));
     body.number("max", 0, Integer.MAX_VALUE).ifPresent(max -> worker.setMax(max.intValue()));
     PoolRenewal.Builder renewal = PoolRenewal.newBuilder().setWorker(worker);
@@ -102,14 +101,13 @@ final class RenewalBody {
     byItem(body, "released", it -> it.isIntegralNumber() && it.canConvertToLong(), "{\"door\": 12}")
         .forEach((item, epoch) -> renewal.putReleased(item, epoch.asLong()));
     byItem(body, "failed", JsonNode::isString, "{\"door\": \"timeout\"}")
-        .forEach(
-            (item, why) ->
-                renewal.putFailed(
-                    item,
-                    Printable.text(
-                        Passwords.masked(Printable.text(why.asString(), 2_000, ' ')),
-                        PoolLimits.MAX_REASON,
-                        ' ')));
+        .forEach((item, why) ->
+            renewal.putFailed(
+                item,
+                Printable.text(
+                    Passwords.masked(Printable.text(why.asString(), 2_000, ' ')),
+                    PoolLimits.MAX_REASON,
+                    ' ')));
     return renewal.build();
   }
 

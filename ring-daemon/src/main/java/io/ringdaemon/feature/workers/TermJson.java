@@ -9,15 +9,14 @@ public record TermJson(
     String worker, String host, long epoch, String since, String until, String cause) {
   public static List<TermJson> of(List<Term> terms) {
     return terms.stream()
-        .map(
-            it ->
-                new TermJson(
-                    it.worker(),
-                    it.host(),
-                    it.epoch(),
-                    Json.time(it.since()),
-                    Json.time(it.until()),
-                    it.cause().word()))
+        .map(it ->
+            new TermJson(
+                it.worker(),
+                it.host(),
+                it.epoch(),
+                Json.time(it.since()),
+                Json.time(it.until()),
+                it.cause().word()))
         .toList();
   }
 }

@@ -63,10 +63,8 @@ public record Terms(PoolView pool, Instant now) {
             .orElse("");
     String before =
         last(item.name())
-            .map(
-                term ->
-                    "Before, %s %s %s"
-                        .formatted(who(term.worker(), term.host()), hadIt, ending(term)))
+            .map(term ->
+                "Before, %s %s %s".formatted(who(term.worker(), term.host()), hadIt, ending(term)))
             .orElse("");
     return (since + before).strip();
   }

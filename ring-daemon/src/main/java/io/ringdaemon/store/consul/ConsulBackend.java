@@ -95,11 +95,10 @@ public final class ConsulBackend implements Backend {
   /** If this read is refused, the caller must not conclude that the write was. */
   private CompletionStage<Stored> readAfterWrite(String key) {
     return read(key)
-        .exceptionally(
-            failure -> {
-              throw new StoreException(
-                  StoreException.Reason.UNREACHABLE, Failures.message(failure), failure);
-            });
+        .exceptionally(failure -> {
+          throw new StoreException(
+              StoreException.Reason.UNREACHABLE, Failures.message(failure), failure);
+        });
   }
 
   @Override
@@ -110,14 +109,13 @@ public final class ConsulBackend implements Backend {
   @Override
   public CompletionStage<List<String>> list(String prefix) {
     return http.get(ConsulHttp.keyPath(prefix) + "?keys")
-        .thenApply(
-            answer ->
-                answer.found()
-                    ? StreamSupport.stream(Entry.json(answer).spliterator(), false)
-                        .map(JsonNode::asString)
-                        .sorted()
-                        .toList()
-                    : List.of());
+        .thenApply(answer ->
+            answer.found()
+                ? StreamSupport.stream(Entry.json(answer).spliterator(), false)
+                    .map(JsonNode::asString)
+                    .sorted()
+                    .toList()
+                : List.of());
   }
 
   /** Consul's index forgets a deletion after a while, so the names count too. */

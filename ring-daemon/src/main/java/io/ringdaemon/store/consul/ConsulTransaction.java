@@ -33,11 +33,10 @@ final class ConsulTransaction {
         .forEach(key -> request.add("get-tree", key));
     return request
         .send(http, "?consistent")
-        .thenApply(
-            found -> {
-              found.keySet().retainAll(keys);
-              return found;
-            });
+        .thenApply(found -> {
+          found.keySet().retainAll(keys);
+          return found;
+        });
   }
 
   /** Takes effect only while {@code session} holds the key {@code lock}. */
@@ -48,11 +47,10 @@ final class ConsulTransaction {
     transaction.guards().forEach(request::check);
     transaction
         .changes()
-        .forEach(
-            (key, value) ->
-                value.ifPresentOrElse(
-                    bytes -> request.add("set", key).put("Value", bytes),
-                    () -> request.add("delete", key)));
+        .forEach((key, value) ->
+            value.ifPresentOrElse(
+                bytes -> request.add("set", key).put("Value", bytes),
+                () -> request.add("delete", key)));
     return request
         .send(http, "")
         .thenApply(found -> found.getOrDefault(transaction.guard(), Stored.absent(0)).revision());
@@ -64,12 +62,11 @@ final class ConsulTransaction {
     return request
         .send(http, "?consistent")
         .thenApply(found -> true)
-        .exceptionallyCompose(
-            failure ->
-                Failures.unwrapped(failure) instanceof StoreException refused
-                        && refused.reason() == StoreException.Reason.CONFLICTS
-                    ? CompletableFuture.completedFuture(false)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Failures.unwrapped(failure) instanceof StoreException refused
+                    && refused.reason() == StoreException.Reason.CONFLICTS
+                ? CompletableFuture.completedFuture(false)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private void check(String key, long revision) {
@@ -87,25 +84,24 @@ final class ConsulTransaction {
   /** Completes with the last state of each key in the answer. */
   private CompletionStage<Map<String, Stored>> send(ConsulHttp http, String options) {
     return http.put("/v1/txn" + options, operations.toString().getBytes(StandardCharsets.UTF_8))
-        .thenCompose(
-            answer -> {
-              JsonNode json = Entry.json(answer);
-              if (!json.has("Results")) {
-                throw ConsulFailure.notConsul("no results of a transaction");
-              }
-              if (json.path("ResultsFilteredByACLs").asBoolean(false)) {
-                throw ConsulFailure.filtered(http.config());
-              }
-              Map<String, Stored> found = new HashMap<>();
-              for (JsonNode result : json.path("Results")) {
-                JsonNode entry = result.path("KV");
-                found.put(entry.path("Key").asString(""), Entry.stored(entry));
-              }
-              // A read of one key is refused instead of filtered.
-              return answer.mayHideKeys() && found.isEmpty()
-                  ? http.get(ConsulHttp.keyPath(operations.at("/0/KV/Key").asString()))
-                      .thenApply(allowed -> found)
-                  : CompletableFuture.completedFuture(found);
-            });
+        .thenCompose(answer -> {
+          JsonNode json = Entry.json(answer);
+          if (!json.has("Results")) {
+            throw ConsulFailure.notConsul("no results of a transaction");
+          }
+          if (json.path("ResultsFilteredByACLs").asBoolean(false)) {
+            throw ConsulFailure.filtered(http.config());
+          }
+          Map<String, Stored> found = new HashMap<>();
+          for (JsonNode result : json.path("Results")) {
+            JsonNode entry = result.path("KV");
+            found.put(entry.path("Key").asString(""), Entry.stored(entry));
+          }
+          // A read of one key is refused instead of filtered.
+          return answer.mayHideKeys() && found.isEmpty()
+              ? http.get(ConsulHttp.keyPath(operations.at("/0/KV/Key").asString()))
+                  .thenApply(allowed -> found)
+              : CompletableFuture.completedFuture(found);
+        });
   }
 }

@@ -243,12 +243,11 @@ public final class ClusterTrust {
   /** The addresses that show another history, and their latest answers. */
   public synchronized SortedMap<String, Header> strangers() {
     SortedMap<String, Header> found = new TreeMap<>();
-    sightings.forEach(
-        (address, last) -> {
-          if (last.isBehind || last.header.cluster != ids.own) {
-            found.put(address, last.header);
-          }
-        });
+    sightings.forEach((address, last) -> {
+      if (last.isBehind || last.header.cluster != ids.own) {
+        found.put(address, last.header);
+      }
+    });
     return found;
   }
 

@@ -24,9 +24,8 @@ public record EtcdSpace(long quota, long used, long keys, long revision, long co
     metrics
         .map(line -> line.split(" ", -1))
         .filter(words -> words.length == 2 && words[1].matches("-?\\d+(\\.\\d+)?(e[+-]\\d+)?"))
-        .filter(
-            words ->
-                Stream.of(QUOTA, USED, KEYS, REVISION, COMPACTED_AT).anyMatch(words[0]::equals))
+        .filter(words ->
+            Stream.of(QUOTA, USED, KEYS, REVISION, COMPACTED_AT).anyMatch(words[0]::equals))
         .forEach(words -> found.put(words[0], (long) Double.parseDouble(words[1])));
     return found.size() < 5
         ? Optional.empty()

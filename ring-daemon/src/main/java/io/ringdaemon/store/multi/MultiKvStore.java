@@ -125,11 +125,10 @@ public final class MultiKvStore implements KvStore {
     Watched<V> known = watched(key);
     return primary()
         .cas(key, update)
-        .thenApply(
-            written -> {
-              mirror(known);
-              return written;
-            });
+        .thenApply(written -> {
+          mirror(known);
+          return written;
+        });
   }
 
   @Override
@@ -142,11 +141,10 @@ public final class MultiKvStore implements KvStore {
     KvStore other = secondary();
     return primary()
         .delete(key)
-        .thenCompose(
-            done ->
-                settings.mirror()
-                    ? countResult(other.delete(key))
-                    : CompletableFuture.completedFuture(null));
+        .thenCompose(done ->
+            settings.mirror()
+                ? countResult(other.delete(key))
+                : CompletableFuture.completedFuture(null));
   }
 
   @Override
@@ -215,13 +213,12 @@ public final class MultiKvStore implements KvStore {
     entry.mirroring = true;
     entry.mirrorAgain = false;
     countResult(copy(entry, primary(), secondary()))
-        .thenRun(
-            () -> {
-              entry.mirroring = false;
-              if (entry.mirrorAgain) {
-                mirror(entry);
-              }
-            });
+        .thenRun(() -> {
+          entry.mirroring = false;
+          if (entry.mirrorAgain) {
+            mirror(entry);
+          }
+        });
   }
 
   private static <V extends Mergeable<V>> CompletionStage<Void> copy(
@@ -244,15 +241,14 @@ public final class MultiKvStore implements KvStore {
                     writing.completeExceptionally(
                         new IllegalStateException("took longer than mirror_timeout")));
     var unused =
-        writing.whenComplete(
-            (done, failure) -> {
-              limit.cancel();
-              (failure == null ? mirrored : failures).increment();
-              if (failure != null) {
-                LOG.log(Level.DEBUG, "writing a change to the secondary store failed", failure);
-              }
-              ended.complete(null);
-            });
+        writing.whenComplete((done, failure) -> {
+          limit.cancel();
+          (failure == null ? mirrored : failures).increment();
+          if (failure != null) {
+            LOG.log(Level.DEBUG, "writing a change to the secondary store failed", failure);
+          }
+          ended.complete(null);
+        });
     return ended;
   }
 
@@ -281,25 +277,24 @@ public final class MultiKvStore implements KvStore {
     for (Watched<?> entry : watched.values()) {
       all = all.runAfterBoth(copy(entry, primary(), to), () -> {});
     }
-    return all.whenComplete(
-        (done, failure) -> {
-          switching = false;
-          if (failure != null) {
-            LOG.log(
-                Level.WARNING,
-                "The primary store stays {0}, because copying its values to {1} has failed: {2}",
-                settings.primary(),
-                next.primary(),
-                failure.getMessage());
-            return;
-          }
-          LOG.log(
-              Level.INFO,
-              "The primary store has changed. from={0} to={1}",
-              settings.primary(),
-              next.primary());
-          settings = next;
-          watched.values().forEach(entry -> entry.follow(to));
-        });
+    return all.whenComplete((done, failure) -> {
+      switching = false;
+      if (failure != null) {
+        LOG.log(
+            Level.WARNING,
+            "The primary store stays {0}, because copying its values to {1} has failed: {2}",
+            settings.primary(),
+            next.primary(),
+            failure.getMessage());
+        return;
+      }
+      LOG.log(
+          Level.INFO,
+          "The primary store has changed. from={0} to={1}",
+          settings.primary(),
+          next.primary());
+      settings = next;
+      watched.values().forEach(entry -> entry.follow(to));
+    });
   }
 }

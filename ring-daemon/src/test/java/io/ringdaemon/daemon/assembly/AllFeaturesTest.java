@@ -103,11 +103,10 @@ class AllFeaturesTest {
             .header("Content-Encoding", "snappy")
             .POST(HttpRequest.BodyPublishers.ofByteArray(samples))
             .build();
-    eventually(
-        () -> {
-          HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.discarding());
-          assertReplicaIsKnown();
-        });
+    eventually(() -> {
+      HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.discarding());
+      assertReplicaIsKnown();
+    });
   }
 
   private void assertReplicaIsKnown() throws Exception {
@@ -192,18 +191,17 @@ class AllFeaturesTest {
     String candidate =
         "{\"incarnation\": \"i\", \"lease\": \"10m\", \"address\": \"10.0.0.5\", \"port\": 80, \"seen\": %d}";
     AtomicLong seen = new AtomicLong();
-    eventually(
-        () -> {
-          String answer =
-              send(
-                      "POST",
-                      "/api/v1/elections/Shop.Cart/candidates/first",
-                      candidate.formatted(seen.get()))
-                  .body();
-          seen.set(JsonMapper.shared().readTree(answer).path("version").asLong(0));
-          assertThat(daemon.loading("Shop.Cart")).isFalse();
-          assertThat(daemon.ringOrElection("Shop.Cart").flatMap(RingStatus::leader)).isPresent();
-        });
+    eventually(() -> {
+      String answer =
+          send(
+                  "POST",
+                  "/api/v1/elections/Shop.Cart/candidates/first",
+                  candidate.formatted(seen.get()))
+              .body();
+      seen.set(JsonMapper.shared().readTree(answer).path("version").asLong(0));
+      assertThat(daemon.loading("Shop.Cart")).isFalse();
+      assertThat(daemon.ringOrElection("Shop.Cart").flatMap(RingStatus::leader)).isPresent();
+    });
 
     assertThat(DnsTest.ask(port, "shop.cart.leader", "A")).containsExactly("10.0.0.5");
     assertThat(DnsTest.ask(port, "cart.leader", "A")).isEmpty();
@@ -233,11 +231,10 @@ class AllFeaturesTest {
     restart(multi);
     String refused =
         "work_refused: This host runs no %s while the ring default has store: multi. That concerns %s.";
-    eventually(
-        () ->
-            assertThat(warnings())
-                .contains(
-                    refused.formatted("jobs", "web"),
-                    refused.formatted("pools or elections", "cameras and billing")));
+    eventually(() ->
+        assertThat(warnings())
+            .contains(
+                refused.formatted("jobs", "web"),
+                refused.formatted("pools or elections", "cameras and billing")));
   }
 }

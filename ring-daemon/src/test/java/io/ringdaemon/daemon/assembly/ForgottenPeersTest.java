@@ -31,11 +31,10 @@ class ForgottenPeersTest {
 
   @BeforeEach
   void start() {
-    node.enter(
-        () -> {
-          RingMember member = LoneMember.start(node.world(), store);
-          member.listen(new ForgottenPeers(node, mesh, List.of(member))::forgetSoon);
-        });
+    node.enter(() -> {
+      RingMember member = LoneMember.start(node.world(), store);
+      member.listen(new ForgottenPeers(node, mesh, List.of(member))::forgetSoon);
+    });
     time.runFor(Duration.ofSeconds(10));
   }
 
@@ -45,12 +44,11 @@ class ForgottenPeersTest {
   }
 
   private void register(NodeLife owner) {
-    change(
-        ring ->
-            ring.with(
-                InstanceDesc.of(owner.name(), owner.name() + ":80", "")
-                    .withOrigin(new InstanceDesc.Origin(owner, ""))
-                    .withTimestamp(ring.timestampFor(owner.name(), time.now()), 1)));
+    change(ring ->
+        ring.with(
+            InstanceDesc.of(owner.name(), owner.name() + ":80", "")
+                .withOrigin(new InstanceDesc.Origin(owner, ""))
+                .withTimestamp(ring.timestampFor(owner.name(), time.now()), 1)));
   }
 
   @Test

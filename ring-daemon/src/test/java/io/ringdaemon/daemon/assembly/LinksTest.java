@@ -100,10 +100,9 @@ final class LinksTest {
 
     assertThat(pages)
         .hasSizeGreaterThan(50)
-        .allMatch(
-            page -> {
-              String moved = site.page(page).headers().getOrDefault("Location", PREFIX + page);
-              return leadsSomewhere(site, URI.create(SITE + PREFIX + page).resolve(moved));
-            });
+        .allMatch(page -> {
+          String moved = site.page(page).headers().getOrDefault("Location", PREFIX + page);
+          return leadsSomewhere(site, URI.create(SITE + PREFIX + page).resolve(moved));
+        });
   }
 }

@@ -126,12 +126,11 @@ final class OpenApiTest {
   private static FakeService withRealFeatures() {
     FakeService service = new FakeService();
     NODE.features().stream()
-        .filter(
-            it ->
-                !(it instanceof HostChanges
-                    || it instanceof Targets
-                    || it.getClass().getSimpleName().equals("VotedLocks") // locks have Consul's API
-                    || it.getClass().getEnclosingClass() == EtcdClusters.class))
+        .filter(it ->
+            !(it instanceof HostChanges
+                || it instanceof Targets
+                || it.getClass().getSimpleName().equals("VotedLocks") // locks have Consul's API
+                || it.getClass().getEnclosingClass() == EtcdClusters.class))
         .forEach(service::with);
     return service;
   }
@@ -215,11 +214,9 @@ final class OpenApiTest {
     SortedSet<String> documented = new TreeSet<>();
     document
         .path("paths")
-        .forEachEntry(
-            (path, methods) ->
-                methods.forEachEntry(
-                    (method, operation) ->
-                        documented.add(method.toUpperCase(Locale.ROOT) + " " + path)));
+        .forEachEntry((path, methods) ->
+            methods.forEachEntry((method, operation) ->
+                documented.add(method.toUpperCase(Locale.ROOT) + " " + path)));
 
     assertThat(documented).isEqualTo(site.router.routes());
   }
@@ -320,21 +317,13 @@ final class OpenApiTest {
     SortedSet<String> all = new TreeSet<>();
     document
         .path("paths")
-        .forEachEntry(
-            (path, methods) ->
-                methods.forEachEntry(
-                    (method, operation) ->
-                        operation
-                            .path("responses")
-                            .propertyNames()
-                            .forEach(
-                                status ->
-                                    all.add(
-                                        method.toUpperCase(Locale.ROOT)
-                                            + " "
-                                            + path
-                                            + " "
-                                            + status))));
+        .forEachEntry((path, methods) ->
+            methods.forEachEntry((method, operation) ->
+                operation
+                    .path("responses")
+                    .propertyNames()
+                    .forEach(status ->
+                        all.add(method.toUpperCase(Locale.ROOT) + " " + path + " " + status))));
     all.removeIf(one -> one.endsWith(" 504") || one.endsWith(" 409") || one.endsWith(" default"));
     return all;
   }

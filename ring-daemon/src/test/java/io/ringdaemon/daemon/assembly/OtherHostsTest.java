@@ -179,11 +179,10 @@ class OtherHostsTest {
   }
 
   private static void awaitOnAll(List<Daemon> daemons, Predicate<String> problems) {
-    daemons.forEach(
-        it ->
-            Awaitility.await()
-                .atMost(LIMIT)
-                .until(() -> it.snapshot().featureProblems().toString(), problems));
+    daemons.forEach(it ->
+        Awaitility.await()
+            .atMost(LIMIT)
+            .until(() -> it.snapshot().featureProblems().toString(), problems));
   }
 
   private DaemonConfig config(String name) {

@@ -108,18 +108,14 @@ final class ReleasedDaemonTest {
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .ignoreException(NoSuchElementException.class) // not in the ring yet
-        .untilAsserted(
-            () -> {
-              RingStatus ring = upgraded.ring("default").orElseThrow();
-              InstanceDesc instance = ring.ring().instance("one").orElseThrow().desc();
-              assertThat(instance.tokens().longs()).hasSize(16).contains(67374858L);
-              assertThat(instance.readOnly())
-                  .isEqualTo(new InstanceDesc.ReadOnly(true, 1_700_000_000));
-              assertThat(ring.leadership().orElseThrow().epoch()).isGreaterThan(epoch);
-              assertThat(upgraded.snapshot().members())
-                  .extracting(MemberStatus::name)
-                  .contains("peer");
-            });
+        .untilAsserted(() -> {
+          RingStatus ring = upgraded.ring("default").orElseThrow();
+          InstanceDesc instance = ring.ring().instance("one").orElseThrow().desc();
+          assertThat(instance.tokens().longs()).hasSize(16).contains(67374858L);
+          assertThat(instance.readOnly()).isEqualTo(new InstanceDesc.ReadOnly(true, 1_700_000_000));
+          assertThat(ring.leadership().orElseThrow().epoch()).isGreaterThan(epoch);
+          assertThat(upgraded.snapshot().members()).extracting(MemberStatus::name).contains("peer");
+        });
   }
 
   /** Some are there only once something has happened. */

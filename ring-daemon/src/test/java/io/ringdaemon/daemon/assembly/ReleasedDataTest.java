@@ -73,18 +73,16 @@ final class ReleasedDataTest {
 
     eventually(() -> assertAnswers("/api/v1/drain", "{\"drained\": true}"));
     assertThat(send("DELETE", "/api/v1/drain").statusCode()).isLessThan(300);
-    eventually(
-        () -> {
-          JsonNode leader = get("/api/v1/rings/default/leader");
-          assertThat(leader.path("strength").asString("")).isEqualTo("strong");
-          assertThat(leader.path("epoch").asLong(0)).isGreaterThan(epoch);
-        });
+    eventually(() -> {
+      JsonNode leader = get("/api/v1/rings/default/leader");
+      assertThat(leader.path("strength").asString("")).isEqualTo("strong");
+      assertThat(leader.path("epoch").asLong(0)).isGreaterThan(epoch);
+    });
     JsonMapper.shared()
         .readTree(RELEASED.resolve("data-with-jobs.json"))
         .forEachEntry((path, saved) -> eventually(() -> assertContains(path, get(path), saved)));
-    eventually(
-        () ->
-            assertAnswers("/ha", "{\"clusters\": [{\"cluster\": \"prod\", \"replica\": \"a\"}]}"));
+    eventually(() ->
+        assertAnswers("/ha", "{\"clusters\": [{\"cluster\": \"prod\", \"replica\": \"a\"}]}"));
     assertThat(send("GET", "/api/v1/jobs/removed").statusCode()).isEqualTo(404);
 
     // The service "web" was running, with a stop time of an hour. Its holder keeps it.
@@ -95,12 +93,11 @@ final class ReleasedDataTest {
 
   /** The work in the data is old and some hosts are missing, so only the node's problems count. */
   static void assertNoProblemWithItsData(Daemon daemon) {
-    eventually(
-        () ->
-            assertThat(ProblemList.of(daemon.snapshot(), daemon.gossip()).problems())
-                .map(ProblemList.Problem::finding)
-                .filteredOn(it -> it.isWarning() && it.code().scope() == ProblemCode.Scope.NODE)
-                .isEmpty());
+    eventually(() ->
+        assertThat(ProblemList.of(daemon.snapshot(), daemon.gossip()).problems())
+            .map(ProblemList.Problem::finding)
+            .filteredOn(it -> it.isWarning() && it.code().scope() == ProblemCode.Scope.NODE)
+            .isEmpty());
   }
 
   /** The copies are new files, so none is too old to be restored. */

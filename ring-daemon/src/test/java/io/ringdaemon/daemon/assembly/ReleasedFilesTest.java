@@ -62,11 +62,10 @@ final class ReleasedFilesTest {
   private void addChartValues(String parent, JsonNode schema) {
     schema
         .path("properties")
-        .forEachEntry(
-            (name, value) -> {
-              current.add("chart value " + parent + name + " " + value.path("type").asString());
-              addChartValues(parent + name + ".", value);
-            });
+        .forEachEntry((name, value) -> {
+          current.add("chart value " + parent + name + " " + value.path("type").asString());
+          addChartValues(parent + name + ".", value);
+        });
   }
 
   /** Adds the first group of each match in the file. */

@@ -160,22 +160,20 @@ final class ReleasedHosts implements AutoCloseable {
   /** Waits until "one" knows a strong leader, and returns its epoch. */
   long awaitLeader() {
     AtomicLong found = new AtomicLong();
-    eventually(
-        () -> {
-          JsonNode leader = ask("GET", "/api/v1/rings/default/leader", 200);
-          assertThat(leader.path("leaderId").asString("")).isNotEmpty();
-          assertThat(leader.path("strength").asString("")).isEqualTo("strong");
-          found.set(leader.path("epoch").asLong(0));
-        });
+    eventually(() -> {
+      JsonNode leader = ask("GET", "/api/v1/rings/default/leader", 200);
+      assertThat(leader.path("leaderId").asString("")).isNotEmpty();
+      assertThat(leader.path("strength").asString("")).isEqualTo("strong");
+      found.set(leader.path("epoch").asLong(0));
+    });
     return found.get();
   }
 
   /** Waits until "one" answers as it did before it was stopped. */
   void awaitSavedAnswers() throws IOException {
     read("answers.json")
-        .forEachEntry(
-            (path, answer) ->
-                eventually(() -> assertContains(path, ask("GET", path, 200), answer)));
+        .forEachEntry((path, answer) ->
+            eventually(() -> assertContains(path, ask("GET", path, 200), answer)));
     daemons.forEach(ReleasedDataTest::assertNoProblemWithItsData);
   }
 

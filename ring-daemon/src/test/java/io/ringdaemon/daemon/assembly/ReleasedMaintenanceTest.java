@@ -51,10 +51,9 @@ final class ReleasedMaintenanceTest {
 
     hosts.init(2, "three", "--join");
     hosts.start("three");
-    eventually(
-        () ->
-            assertThat(hosts.ask("GET", "/api/v1/rings/default", 200).findValuesAsString("id"))
-                .contains("three"));
+    eventually(() ->
+        assertThat(hosts.ask("GET", "/api/v1/rings/default", 200).findValuesAsString("id"))
+            .contains("three"));
   }
 
   /** The end of a saved alarm takes longer to be sent than the start of a problem that is new. */

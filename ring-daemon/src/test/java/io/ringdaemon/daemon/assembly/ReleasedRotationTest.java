@@ -66,10 +66,9 @@ final class ReleasedRotationTest {
   void theRotationCanBeFinished() throws Exception {
     hosts.start("one");
     hosts.start("two");
-    eventually(
-        () ->
-            assertThat(hosts.ask("GET", "/api/v1/health", 200).toString())
-                .containsPattern("missing on 127.0.0.1:\\d+, two"));
+    eventually(() ->
+        assertThat(hosts.ask("GET", "/api/v1/health", 200).toString())
+            .containsPattern("missing on 127.0.0.1:\\d+, two"));
     assertThat(hosts.run("one", "rotate", "--finish").err()).contains("two (");
 
     succeeds("two", "rotate", "--accept");
@@ -83,10 +82,9 @@ final class ReleasedRotationTest {
           .content()
           .doesNotContain(Files.readAllLines(hosts.saved.resolve("two/http.auth")).get(1));
     }
-    eventually(
-        () ->
-            assertThat(hosts.ask("GET", "/api/v1/rings/default", 200).findValuesAsString("id"))
-                .contains("one", "two", "three"));
+    eventually(() ->
+        assertThat(hosts.ask("GET", "/api/v1/rings/default", 200).findValuesAsString("id"))
+            .contains("one", "two", "three"));
   }
 
   private void succeeds(String host, String... command) throws IOException {

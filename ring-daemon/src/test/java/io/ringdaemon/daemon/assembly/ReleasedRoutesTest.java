@@ -41,11 +41,9 @@ final class ReleasedRoutesTest {
     }
     document
         .path("paths")
-        .forEachEntry(
-            (path, methods) ->
-                methods.forEachEntry(
-                    (method, operation) ->
-                        addOperation(method.toUpperCase(Locale.ROOT) + " " + path, operation)));
+        .forEachEntry((path, methods) ->
+            methods.forEachEntry((method, operation) ->
+                addOperation(method.toUpperCase(Locale.ROOT) + " " + path, operation)));
     Released.assertKept("routes.txt", current);
   }
 
@@ -66,11 +64,10 @@ final class ReleasedRoutesTest {
     message.path("headers").propertyNames().forEach(name -> current.add(place + " header " + name));
     message
         .path("content")
-        .forEachEntry(
-            (type, content) -> {
-              current.add(place + " " + type);
-              addFields(type.equals(PROBLEM) ? PROBLEM : place, content.path("schema"));
-            });
+        .forEachEntry((type, content) -> {
+          current.add(place + " " + type);
+          addFields(type.equals(PROBLEM) ? PROBLEM : place, content.path("schema"));
+        });
   }
 
   private void addFields(String place, JsonNode reference) {

@@ -54,10 +54,9 @@ final class ReleasedSetupTest {
 
     hosts.init(2, "three", "--join");
     hosts.start("three");
-    eventually(
-        () ->
-            assertThat(hosts.ask("GET", "/api/v1/rings/default", 200).findValuesAsString("id"))
-                .contains("one", "three"));
+    eventually(() ->
+        assertThat(hosts.ask("GET", "/api/v1/rings/default", 200).findValuesAsString("id"))
+            .contains("one", "three"));
   }
 
   @Test

@@ -161,12 +161,11 @@ class RingChangesTest {
 
   /** Only the cause may take a while: the change must be refused from the start. */
   private static void awaitRefusal(Callable<String> change, String status, String cause) {
-    eventually(
-        () -> {
-          String answer = change.call();
-          Safety.check(() -> assertThat(answer).startsWith(status));
-          assertThat(answer).contains(cause);
-        });
+    eventually(() -> {
+      String answer = change.call();
+      Safety.check(() -> assertThat(answer).startsWith(status));
+      assertThat(answer).contains(cause);
+    });
   }
 
   @AfterEach

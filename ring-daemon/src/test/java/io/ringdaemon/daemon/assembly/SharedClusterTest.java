@@ -43,12 +43,12 @@ final class SharedClusterTest {
 
   private static final String ACCOUNTS =
       """
-    operator token admin  the-long-token-of-admin
-    worker   token mail   the-long-token-of-mail
-    worker   token mail   the-long-token-of-mail-rotated
-    operator token shop   the-long-token-of-shop   prefixes=shop-,def
-    reader   token viewer the-long-token-of-viewer prefixes=shop-
-    """;
+      operator token admin  the-long-token-of-admin
+      worker   token mail   the-long-token-of-mail
+      worker   token mail   the-long-token-of-mail-rotated
+      operator token shop   the-long-token-of-shop   prefixes=shop-,def
+      reader   token viewer the-long-token-of-viewer prefixes=shop-
+      """;
 
   /** Routes that check no credential. */
   private static final Pattern OPEN = Pattern.compile("GET /(live|ready|leader|owner)");
@@ -147,11 +147,10 @@ final class SharedClusterTest {
     SortedSet<String> routes = new TreeSet<>(new Site(service).router.routes());
     done("shop", "GET /api/v1/openapi.json", "")
         .path("paths")
-        .forEachEntry(
-            (path, methods) ->
-                methods
-                    .propertyNames()
-                    .forEach(method -> routes.add(method.toUpperCase(Locale.ROOT) + " " + path)));
+        .forEachEntry((path, methods) ->
+            methods
+                .propertyNames()
+                .forEach(method -> routes.add(method.toUpperCase(Locale.ROOT) + " " + path)));
     assertThat(routes).contains("PUT /v1/txn", "POST /api/v1/leave");
     return routes;
   }
@@ -274,13 +273,12 @@ final class SharedClusterTest {
 
     Awaitility.await()
         .atMost(Duration.ofMinutes(2))
-        .untilAsserted(
-            () -> {
-              done("mail", job + "renew?holder=a", "");
-              Safety.check(
-                  () -> assertThat(ask("shop", job + "begin?holder=b&wait=0s")).startsWith("409 "));
-              assertThat(notices("shop-service")).hasSize(1);
-            });
+        .untilAsserted(() -> {
+          done("mail", job + "renew?holder=a", "");
+          Safety.check(
+              () -> assertThat(ask("shop", job + "begin?holder=b&wait=0s")).startsWith("409 "));
+          assertThat(notices("shop-service")).hasSize(1);
+        });
   }
 
   @Test
@@ -354,23 +352,20 @@ final class SharedClusterTest {
       assertThat(ask("shop", "POST /api/v1/jobs/" + job + "/begin?every=1h")).startsWith("403");
     }
     Awaitility.await()
-        .untilAsserted(
-            () ->
-                assertThat(daemon.snapshot().featureProblems())
-                    .filteredOn(it -> it.what().contains("dropped"))
-                    .singleElement()
-                    .asString()
-                    .contains("the account shop", "begin with \"shop-\"")
-                    .doesNotContain("root"));
+        .untilAsserted(() ->
+            assertThat(daemon.snapshot().featureProblems())
+                .filteredOn(it -> it.what().contains("dropped"))
+                .singleElement()
+                .asString()
+                .contains("the account shop", "begin with \"shop-\"")
+                .doesNotContain("root"));
 
     done("shop", "POST /api/v1/jobs/shop-renamed/begin?every=1h", "");
     done("admin", "DELETE /api/v1/jobs/dropped", "");
 
     Awaitility.await()
-        .untilAsserted(
-            () ->
-                assertThat(ask("admin", "GET /api/v1/health"))
-                    .doesNotContain(" renamed", "dropped"));
+        .untilAsserted(() ->
+            assertThat(ask("admin", "GET /api/v1/health")).doesNotContain(" renamed", "dropped"));
   }
 
   @Test
@@ -395,10 +390,9 @@ final class SharedClusterTest {
               .build();
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () ->
-                  witness.clusterTrouble().isEmpty()
-                      && !witness.ring("default").orElseThrow().voters().isEmpty());
+          .until(() ->
+              witness.clusterTrouble().isEmpty()
+                  && !witness.ring("default").orElseThrow().voters().isEmpty());
 
       assertThat(HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body())
           .contains("sees no leader");

@@ -47,13 +47,12 @@ class ChecksTest {
   private static void awaitFailing(RingMember member, String pattern) {
     Awaitility.await(pattern)
         .atMost(LONG)
-        .until(
-            () ->
-                member
-                    .ring()
-                    .instance("self")
-                    .filter(own -> own.desc().origin().failingCheck().matches(pattern))
-                    .isPresent());
+        .until(() ->
+            member
+                .ring()
+                .instance("self")
+                .filter(own -> own.desc().origin().failingCheck().matches(pattern))
+                .isPresent());
   }
 
   @Test

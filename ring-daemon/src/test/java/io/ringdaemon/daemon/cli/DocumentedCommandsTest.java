@@ -97,12 +97,11 @@ final class DocumentedCommandsTest {
         "docs/commands.md",
         Main.newCommandLine().getSubcommands().values().stream()
             .map(line -> line.getCommandSpec())
-            .map(
-                command ->
-                    "%s | `%s` | %s"
-                        .formatted(
-                            Main.headingBefore(command.name()),
-                            command.name(),
-                            command.usageMessage().description()[0])));
+            .map(command ->
+                "%s | `%s` | %s"
+                    .formatted(
+                        Main.headingBefore(command.name()),
+                        command.name(),
+                        command.usageMessage().description()[0])));
   }
 }

@@ -122,10 +122,8 @@ class RingTemplateTest {
         .isEqualTo("a 80 -");
     for (String wrong : List.of("{{membrs}}", "{{#membrs}}{{/membrs}}")) {
       Files.writeString(file, wrong);
-      assertThatThrownBy(
-              () ->
-                  render(
-                      new RingTemplate(file.toString(), Duration.ZERO, Optional.empty()), 0, "a"))
+      assertThatThrownBy(() ->
+              render(new RingTemplate(file.toString(), Duration.ZERO, Optional.empty()), 0, "a"))
           .hasMessageContaining("membrs");
     }
   }

@@ -78,11 +78,10 @@ class UsageTest {
 
   private static void collect(String prefix, CommandLine line, List<String> names) {
     line.getSubcommands()
-        .forEach(
-            (name, below) -> {
-              names.add(prefix + name);
-              collect(prefix + name + " ", below, names);
-            });
+        .forEach((name, below) -> {
+          names.add(prefix + name);
+          collect(prefix + name + " ", below, names);
+        });
   }
 
   @ParameterizedTest

@@ -56,9 +56,8 @@ class VersionsTest {
   void allManifestsAndPagesHaveTheNumberAfterTheLastRelease() throws IOException {
     List<String> found = new ArrayList<>();
     files(".*(pom.xml|package.json|\\.toml)|docs/.*\\.(md|yaml)")
-        .forEach(
-            (file, text) ->
-                VERSION.matcher(text).results().forEach(it -> found.add(file + " " + it.group(1))));
+        .forEach((file, text) ->
+            VERSION.matcher(text).results().forEach(it -> found.add(file + " " + it.group(1))));
     String next = " 0.%d.0".formatted(commits().size() + 1);
     assertThat(found)
         .hasSizeGreaterThan(19)

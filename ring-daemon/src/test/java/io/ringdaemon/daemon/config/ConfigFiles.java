@@ -31,10 +31,9 @@ final class ConfigFiles {
   static void expectProblem(Path directory, String problem, Runnable reading) {
     assertThatThrownBy(reading::run)
         .isInstanceOf(ConfigException.class)
-        .satisfies(
-            refused -> {
-              String told = refused.getMessage().replace(directory + "/", "");
-              org.assertj.core.api.Assertions.assertThat(told).isEqualTo(problem);
-            });
+        .satisfies(refused -> {
+          String told = refused.getMessage().replace(directory + "/", "");
+          org.assertj.core.api.Assertions.assertThat(told).isEqualTo(problem);
+        });
   }
 }

@@ -265,14 +265,13 @@ class ConfigValuesTest {
 
   private static void collectEqual(
       String path, ObjectNode some, ObjectNode usual, Set<String> same) {
-    some.forEachEntry(
-        (name, value) -> {
-          JsonNode other = usual.get(name);
-          if (value instanceof ObjectNode inner && other instanceof ObjectNode usualInner) {
-            collectEqual(path + name + ".", inner, usualInner, same);
-          } else if (value.equals(other)) {
-            same.add(path + name);
-          }
-        });
+    some.forEachEntry((name, value) -> {
+      JsonNode other = usual.get(name);
+      if (value instanceof ObjectNode inner && other instanceof ObjectNode usualInner) {
+        collectEqual(path + name + ".", inner, usualInner, same);
+      } else if (value.equals(other)) {
+        same.add(path + name);
+      }
+    });
   }
 }

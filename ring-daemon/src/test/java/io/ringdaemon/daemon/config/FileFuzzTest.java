@@ -152,29 +152,26 @@ class FileFuzzTest {
 
   @Test
   void tokens() throws Exception {
-    inDirectory(
-        dir ->
-            fuzz(
-                "{\"tokens\":[1,3,4294967295]}",
-                IOException.class,
-                file -> get(new TokensFile(dir, file).load())));
+    inDirectory(dir ->
+        fuzz(
+            "{\"tokens\":[1,3,4294967295]}",
+            IOException.class,
+            file -> get(new TokensFile(dir, file).load())));
   }
 
   @Test
   void epochs() throws Exception {
-    inDirectory(
-        dir ->
-            fuzz("1797499165\n", IOException.class, file -> get(new EpochFile(dir, file).load())));
+    inDirectory(dir ->
+        fuzz("1797499165\n", IOException.class, file -> get(new EpochFile(dir, file).load())));
   }
 
   @Test
   void peers() throws Exception {
-    inDirectory(
-        dir ->
-            fuzz(
-                "127.0.0.1:7946\n[::1]:7947\n",
-                UncheckedIOException.class,
-                file -> new PeersFile(dir, file).load()));
+    inDirectory(dir ->
+        fuzz(
+            "127.0.0.1:7946\n[::1]:7947\n",
+            UncheckedIOException.class,
+            file -> new PeersFile(dir, file).load()));
   }
 
   @Test

@@ -104,10 +104,9 @@ final class OptionReference {
   private static String prose(String comment) {
     return CODE_OR_PAGE
         .matcher(comment)
-        .replaceAll(
-            found ->
-                found.group(1) == null
-                    ? "`" + Matcher.quoteReplacement(found.group()) + "`"
-                    : "[" + found.group(1).replace('-', ' ') + "](" + found.group(1) + ".md)");
+        .replaceAll(found ->
+            found.group(1) == null
+                ? "`" + Matcher.quoteReplacement(found.group()) + "`"
+                : "[" + found.group(1).replace('-', ' ') + "](" + found.group(1) + ".md)");
   }
 }

@@ -50,10 +50,9 @@ class RestartingDaemonTest {
     command.start();
     Awaitility.await("it pauses after a refusal")
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () ->
-                command.getState() == Thread.State.TIMED_WAITING
-                    && LockSupport.getBlocker(command) == null);
+        .until(() ->
+            command.getState() == Thread.State.TIMED_WAITING
+                && LockSupport.getBlocker(command) == null);
     try (var late = new FakeDaemon(port)) {
       assertThat(answer.get().status()).isEqualTo(404);
       assertThat(late.requests()).containsExactly("GET /any");

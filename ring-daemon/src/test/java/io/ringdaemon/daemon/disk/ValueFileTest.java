@@ -66,11 +66,10 @@ class ValueFileTest {
 
   @Test
   void aChangeDuringThePauseIsWrittenAfterIt() {
-    loop.execute(
-        () -> {
-          file.save(() -> table(1));
-          file.save(() -> table(2));
-        });
+    loop.execute(() -> {
+      file.save(() -> table(1));
+      file.save(() -> table(2));
+    });
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> file.load(MAX_AGE, 100).filter(it -> it.value().equals(table(2))).isPresent());

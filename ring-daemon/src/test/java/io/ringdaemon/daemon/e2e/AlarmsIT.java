@@ -28,25 +28,25 @@ class AlarmsIT {
 
   private static final String PROGRAM =
       """
-    import signal, sys, ringdaemon
-    name = sys.argv[1]
-    def task(held):
-        print("works", flush=True)
-        while held.held():
-            held.wait(60)
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
-    me = ringdaemon.register(name + "-ring", id=sys.argv[2], port=9, ttl=30)
-    me.ready()
-    leader = ringdaemon.Leader(name + "-election", task, lease=60)
-    if name == "killed":
-        worker = ringdaemon.Worker("killed-pool", task, items=["door"])
-        ringdaemon.once("killed-cron", lambda: None, every=1)
-    print("started", flush=True)
-    try:
-        signal.pause()
-    finally:
-        me.leave()
-    """;
+      import signal, sys, ringdaemon
+      name = sys.argv[1]
+      def task(held):
+          print("works", flush=True)
+          while held.held():
+              held.wait(60)
+      signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+      me = ringdaemon.register(name + "-ring", id=sys.argv[2], port=9, ttl=30)
+      me.ready()
+      leader = ringdaemon.Leader(name + "-election", task, lease=60)
+      if name == "killed":
+          worker = ringdaemon.Worker("killed-pool", task, items=["door"])
+          ringdaemon.once("killed-cron", lambda: None, every=1)
+      print("started", flush=True)
+      try:
+          signal.pause()
+      finally:
+          me.leave()
+      """;
 
   private static final Map<String, String> ALERTS =
       Map.of(
@@ -165,11 +165,10 @@ class AlarmsIT {
     List<String> checks =
         new ArrayList<>(
             List.of("{expr: 'ALERTS{name=~\"deployed.*\"}', eval_time: 5m, exp_samples: []}"));
-    ALERTS.forEach(
-        (name, alert) ->
-            checks.add(
-                "{expr: 'count(ALERTS{alertstate=\"firing\", alertname=\"%s\", name=\"%s\"})', eval_time: 5m, exp_samples: [{labels: '{}', value: 1}]}"
-                    .formatted(alert, name)));
+    ALERTS.forEach((name, alert) ->
+        checks.add(
+            "{expr: 'count(ALERTS{alertstate=\"firing\", alertname=\"%s\", name=\"%s\"})', eval_time: 5m, exp_samples: [{labels: '{}', value: 1}]}"
+                .formatted(alert, name)));
     Files.writeString(
         folder.resolve("test.yml"),
         "{rule_files: ['%s'], tests: [{interval: 1m, input_series: [%s], promql_expr_test: [%s]}]}"

@@ -218,9 +218,8 @@ class ApplicationsIT {
           for (Cache cache : caches) {
             held.add(cache.keys());
             held.get(held.size() - 1)
-                .forEach(
-                    key ->
-                        hosts.computeIfAbsent(key, any -> new ArrayList<>()).add(cache.node.name));
+                .forEach(key ->
+                    hosts.computeIfAbsent(key, any -> new ArrayList<>()).add(cache.node.name));
           }
           return hosts.values().stream()
               .filter(on -> on.size() == 2 && Set.copyOf(on).size() == 2)
@@ -289,17 +288,16 @@ class ApplicationsIT {
         clients.add(client);
         client.await(SOON);
         Ring first = client.ring();
-        client.onChange(
-            (before, after) -> {
-              if (!KeyMove.between(first, after).isEmpty()) {
-                moved.add(
-                    node.name
-                        + " saw "
-                        + after.instances().stream()
-                            .map(one -> one.id() + " " + one.health())
-                            .toList());
-              }
-            });
+        client.onChange((before, after) -> {
+          if (!KeyMove.between(first, after).isEmpty()) {
+            moved.add(
+                node.name
+                    + " saw "
+                    + after.instances().stream()
+                        .map(one -> one.id() + " " + one.health())
+                        .toList());
+          }
+        });
       }
       for (DaemonProcess node : cluster.nodes) {
         node.signal("USR1");

@@ -278,23 +278,21 @@ class AttackIT {
 
   @Test
   void aFloodOfInstances() throws Exception {
-    flood(
-        (member, one) -> {
-          for (int frame = 0; frame < 10; frame++) {
-            member.update(one, "collectors/default", "ringDesc", instances(frame, 10_000, 1));
-          }
-        });
+    flood((member, one) -> {
+      for (int frame = 0; frame < 10; frame++) {
+        member.update(one, "collectors/default", "ringDesc", instances(frame, 10_000, 1));
+      }
+    });
   }
 
   @Test
   void aFloodOfRings() throws Exception {
     byte[] ring = instances(0, 5_000, 8);
-    flood(
-        (member, one) -> {
-          for (int i = 0; i < 100; i++) {
-            member.update(one, "collectors/flood-" + i, "ringDesc", ring);
-          }
-        });
+    flood((member, one) -> {
+      for (int i = 0; i < 100; i++) {
+        member.update(one, "collectors/flood-" + i, "ringDesc", ring);
+      }
+    });
   }
 
   private static byte[] instances(int group, int count, int tokens) {

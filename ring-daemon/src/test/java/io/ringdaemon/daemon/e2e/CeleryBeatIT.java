@@ -22,17 +22,17 @@ class CeleryBeatIT {
   /** Its clock jumps over the task's time when the file "later" appears. */
   private static final String TASKS =
       """
-    import os
-    from datetime import datetime, timezone
-    from celery import Celery
-    from celery.schedules import crontab
-    class App(Celery):
-        def now(self):
-            return datetime(2027, 1, 4, 4 if os.path.exists("../later") else 2, tzinfo=timezone.utc)
-    app = App("tasks", broker="memory://")
-    app.conf.beat_max_loop_interval = 0.5
-    app.conf.beat_schedule = {"invoices": {"task": "invoice", "schedule": crontab(hour=3, minute=0)}}
-    """;
+      import os
+      from datetime import datetime, timezone
+      from celery import Celery
+      from celery.schedules import crontab
+      class App(Celery):
+          def now(self):
+              return datetime(2027, 1, 4, 4 if os.path.exists("../later") else 2, tzinfo=timezone.utc)
+      app = App("tasks", broker="memory://")
+      app.conf.beat_max_loop_interval = 0.5
+      app.conf.beat_schedule = {"invoices": {"task": "invoice", "schedule": crontab(hour=3, minute=0)}}
+      """;
 
   private static final String SENT = "Sending due task invoices";
 

@@ -111,15 +111,14 @@ class ChangesIT {
     List<Callable<Void>> work = new ArrayList<>();
     for (int thread = 0; thread < 50; thread++) {
       Random chance = new Random(thread);
-      work.add(
-          () -> {
-            for (int i = 0; i < 6; i++) {
-              DaemonProcess through = cluster.nodes.get(chance.nextInt(3));
-              String id = cluster.nodes.get(chance.nextInt(3)).name;
-              untilDone(through, id, chance.nextBoolean());
-            }
-            return null;
-          });
+      work.add(() -> {
+        for (int i = 0; i < 6; i++) {
+          DaemonProcess through = cluster.nodes.get(chance.nextInt(3));
+          String id = cluster.nodes.get(chance.nextInt(3)).name;
+          untilDone(through, id, chance.nextBoolean());
+        }
+        return null;
+      });
     }
     double before = sum(carriedOut());
     together(work);

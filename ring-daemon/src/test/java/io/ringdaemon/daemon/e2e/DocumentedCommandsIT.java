@@ -254,22 +254,21 @@ class DocumentedCommandsIT {
   /** Runs the commands that start a daemon, one after the other, on the fourth host. */
   private CompletableFuture<Void> startFurther(Hosts hosts, Set<String> commands) {
     List<String> starts = commands.stream().filter(it -> matches(it, STARTS_DAEMON)).toList();
-    return CompletableFuture.runAsync(
-        () -> {
-          try {
-            for (String command : starts) {
-              Path home = home("further-" + starts.indexOf(command));
-              String example = Docs.block("configuration.md", "yaml");
-              Files.writeString(
-                  home.resolve("ring.yaml"), example.replace(address(1), address(FOURTH)));
-              Running daemon = start(hosts, FOURTH, home, command);
-              await(command, () -> daemon.printed().contains(" started. node="));
-              daemon.stop();
-            }
-          } catch (Exception failed) {
-            throw new IllegalStateException(failed);
-          }
-        });
+    return CompletableFuture.runAsync(() -> {
+      try {
+        for (String command : starts) {
+          Path home = home("further-" + starts.indexOf(command));
+          String example = Docs.block("configuration.md", "yaml");
+          Files.writeString(
+              home.resolve("ring.yaml"), example.replace(address(1), address(FOURTH)));
+          Running daemon = start(hosts, FOURTH, home, command);
+          await(command, () -> daemon.printed().contains(" started. node="));
+          daemon.stop();
+        }
+      } catch (Exception failed) {
+        throw new IllegalStateException(failed);
+      }
+    });
   }
 
   /** A folder for a daemon, with the cluster's keys. */

@@ -212,9 +212,8 @@ class InitIT {
     shutDown(1);
     start(0);
     start(1);
-    await(
-        () ->
-            ask(1, "", "status").out().matches("(?s).*missing on (host-2|" + gossip(2) + ")\\..*"));
+    await(() ->
+        ask(1, "", "status").out().matches("(?s).*missing on (host-2|" + gossip(2) + ")\\..*"));
     Outcome refused = rotate(1, "--finish");
     assertThat(refused.code()).isEqualTo(1);
     assertThat(refused.err()).contains(gossip(2)).doesNotContain(gossip(0), gossip(1));

@@ -36,9 +36,8 @@ class LocalClusterIT {
     try {
       Awaitility.await()
           .atMost(Duration.ofMinutes(4))
-          .until(
-              () ->
-                  !script.isAlive() || Files.readString(output).contains("Ctrl-C stops them all"));
+          .until(() ->
+              !script.isAlive() || Files.readString(output).contains("Ctrl-C stops them all"));
       List<String> lines = Files.readAllLines(output);
       assertThat(lines).anyMatch(line -> line.startsWith("page:") && line.endsWith("/ring"));
       assertThat(lines)

@@ -103,16 +103,14 @@ class LookupsIT {
                 .to("/api/v1/rings/" + ring + "/owners")
                 .header("Content-Type", "application/json")
                 .POST(BodyPublishers.ofString(body)))
-        .ifPresent(
-            response -> {
-              JsonNode results = DaemonProcess.JSON.readTree(response.body()).path("results");
-              results.forEach(
-                  key -> owners.add(key.path("instances").path(0).path("id").asString("")));
-              if (owners.size() != KEYS.size() || owners.contains("")) {
-                failures.add(ring + ": " + response.statusCode() + " " + response.body());
-              }
-              answers.incrementAndGet();
-            });
+        .ifPresent(response -> {
+          JsonNode results = DaemonProcess.JSON.readTree(response.body()).path("results");
+          results.forEach(key -> owners.add(key.path("instances").path(0).path("id").asString("")));
+          if (owners.size() != KEYS.size() || owners.contains("")) {
+            failures.add(ring + ": " + response.statusCode() + " " + response.body());
+          }
+          answers.incrementAndGet();
+        });
     return owners;
   }
 }

@@ -89,17 +89,16 @@ class ManyDaemonsIT {
           .pollInterval(Duration.ofSeconds(2))
           .during(Duration.ofSeconds(20))
           .ignoreExceptionsInstanceOf(IOException.class) // a daemon answered too late
-          .until(
-              () -> {
-                Set<String> now = agreed(addresses);
-                boolean changed = !now.equals(last.getAndSet(now));
-                if (changed) {
-                  System.out.printf(
-                      "%d daemons, after %.0f s: %s%n",
-                      addresses.size(), (System.nanoTime() - begun) / 1e9, now);
-                }
-                return now.size() == 1 && !changed;
-              });
+          .until(() -> {
+            Set<String> now = agreed(addresses);
+            boolean changed = !now.equals(last.getAndSet(now));
+            if (changed) {
+              System.out.printf(
+                  "%d daemons, after %.0f s: %s%n",
+                  addresses.size(), (System.nanoTime() - begun) / 1e9, now);
+            }
+            return now.size() == 1 && !changed;
+          });
     } finally {
       processes.forEach(Processes::kill); // until then they write to the folder
     }
@@ -136,16 +135,15 @@ class ManyDaemonsIT {
     List<String> addresses = new ArrayList<>();
     Awaitility.await()
         .atMost(Duration.ofMinutes(2))
-        .until(
-            () -> {
-              addresses.clear();
-              for (int process = 0; process < PROCESSES; process++) {
-                Files.readAllLines(log(process)).stream()
-                    .filter(line -> line.startsWith("http="))
-                    .forEach(line -> addresses.add(line.substring(5)));
-              }
-              return addresses.size() == PROCESSES * EACH;
-            });
+        .until(() -> {
+          addresses.clear();
+          for (int process = 0; process < PROCESSES; process++) {
+            Files.readAllLines(log(process)).stream()
+                .filter(line -> line.startsWith("http="))
+                .forEach(line -> addresses.add(line.substring(5)));
+          }
+          return addresses.size() == PROCESSES * EACH;
+        });
     return addresses;
   }
 

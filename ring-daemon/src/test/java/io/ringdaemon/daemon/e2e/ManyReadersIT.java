@@ -44,11 +44,10 @@ class ManyReadersIT {
       HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
       var answers =
           IntStream.range(0, READERS)
-              .mapToObj(
-                  i ->
-                      http.sendAsync(
-                          node.to("/api/v1/pools/" + i % 3).build(),
-                          HttpResponse.BodyHandlers.ofByteArray()))
+              .mapToObj(i ->
+                  http.sendAsync(
+                      node.to("/api/v1/pools/" + i % 3).build(),
+                      HttpResponse.BodyHandlers.ofByteArray()))
               .toList();
 
       for (var answer : answers) {

@@ -129,13 +129,12 @@ final class MixedJobs implements AutoCloseable {
               node.json("/api/v1/jobs/nightly")
                   .path("runs")
                   .valueStream()
-                  .map(
-                      run ->
-                          "%s %s %s"
-                              .formatted(
-                                  run.path("host").asString(""),
-                                  run.path("state").asString(""),
-                                  run.path("exitCode")))
+                  .map(run ->
+                      "%s %s %s"
+                          .formatted(
+                              run.path("host").asString(""),
+                              run.path("state").asString(""),
+                              run.path("exitCode")))
                   .toList()
                   .equals(runsOfNightly));
     }

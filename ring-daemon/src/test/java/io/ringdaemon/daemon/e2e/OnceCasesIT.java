@@ -64,9 +64,8 @@ class OnceCasesIT {
       if (!line.isEmpty() && !line.startsWith("#")) {
         COMMANDS.keySet().stream()
             .filter(language -> words.size() == 4 || words.contains(language))
-            .forEach(
-                language ->
-                    cases.add(new Case(language, words.get(0), words.get(1), words.get(3))));
+            .forEach(language ->
+                cases.add(new Case(language, words.get(0), words.get(1), words.get(3))));
       }
     }
     return cases;

@@ -136,9 +136,8 @@ class PlacementIT {
     assertThat(Commands.run(node, restore)).contains("1 new");
     await()
         .atMost(SOON)
-        .until(
-            () ->
-                node.json("/api/v1/pools/cameras").path("pausedAt").equals(saved.path("pausedAt")));
+        .until(() ->
+            node.json("/api/v1/pools/cameras").path("pausedAt").equals(saved.path("pausedAt")));
     assertThat(node.json("/api/v1/pools/cameras").path("settings"))
         .isEqualTo(saved.path("settings"));
   }

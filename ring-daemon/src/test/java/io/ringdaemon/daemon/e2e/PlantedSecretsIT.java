@@ -196,12 +196,10 @@ class PlantedSecretsIT {
         Once.of("java", Duration.ofHours(1))
             .daemon("http://127.0.0.1:" + node.httpPort)
             .token(TOKEN);
-    assertThatThrownBy(
-            () ->
-                once.run(
-                    () -> {
-                      throw new IOException(SECRET);
-                    }))
+    assertThatThrownBy(() ->
+            once.run(() -> {
+              throw new IOException(SECRET);
+            }))
         .hasMessage(SECRET);
 
     Files.writeString(node.dataDir.resolve("worker.token"), TOKEN);
@@ -246,11 +244,10 @@ class PlantedSecretsIT {
         LINK.matcher(answer.body())
             .results()
             .map(link -> link.group(1).replace("&amp;", "&"))
-            .map(
-                link ->
-                    link.startsWith("?")
-                        ? answer.uri().getRawPath() + link
-                        : URI.create(path).resolve(link).toString())
+            .map(link ->
+                link.startsWith("?")
+                    ? answer.uri().getRawPath() + link
+                    : URI.create(path).resolve(link).toString())
             .filter(link -> link.startsWith("/"))
             .forEach(unread::add);
       }

@@ -179,9 +179,8 @@ class PoolsIT {
                       .path("items")
                       .valueStream()
                       .filter(it -> it.path("status").asString().equals("held"))
-                      .filter(
-                          it ->
-                              started.contains(it.path("epoch") + " " + it.path("item").asString()))
+                      .filter(it ->
+                          started.contains(it.path("epoch") + " " + it.path("item").asString()))
                       .count()
                   == ITEMS;
         });

@@ -94,11 +94,11 @@ class PrometheusPairIT {
   private static String byOperator(String name) throws IOException {
     JsonNode spec = new YAMLMapper().readTree(Docs.block("promscale.md", "yml")).path("spec");
     return """
-        global:
-          external_labels: {%s: %s, %s: %s}
-        remote_write:
-          - url: %s
-        """
+    global:
+      external_labels: {%s: %s, %s: %s}
+    remote_write:
+      - url: %s
+    """
         .formatted(
             spec.required("prometheusExternalLabelName").asString(),
             OPERATED,
@@ -220,10 +220,10 @@ class PrometheusPairIT {
 
   private static String writeTo(int port, int batch) {
     return """
-        remote_write:
-          - url: http://127.0.0.1:%d/api/v1/write
-            queue_config: {batch_send_deadline: 1s, max_shards: 1, max_samples_per_send: %d}
-        """
+    remote_write:
+      - url: http://127.0.0.1:%d/api/v1/write
+        queue_config: {batch_send_deadline: 1s, max_shards: 1, max_samples_per_send: %d}
+    """
         .formatted(port, batch);
   }
 

@@ -95,9 +95,8 @@ class PythonWebIT {
           "it handles a user: " + command,
           () ->
               IntStream.range(0, 20)
-                  .anyMatch(
-                      unused ->
-                          get("/owned?user=" + user.incrementAndGet()).join().startsWith("200 ")));
+                  .anyMatch(unused ->
+                      get("/owned?user=" + user.incrementAndGet()).join().startsWith("200 ")));
       return user.toString();
     }
 
@@ -117,9 +116,8 @@ class PythonWebIT {
                   .timeout(SOON)
                   .build(),
               HttpResponse.BodyHandlers.ofString())
-          .handle(
-              (answer, failure) ->
-                  failure != null ? failure.toString() : answer.statusCode() + " " + answer.body());
+          .handle((answer, failure) ->
+              failure != null ? failure.toString() : answer.statusCode() + " " + answer.body());
     }
   }
 

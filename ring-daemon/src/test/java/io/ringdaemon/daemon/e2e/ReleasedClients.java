@@ -140,14 +140,14 @@ final class ReleasedClients implements AutoCloseable {
   /** Builds and runs {@code main.go}. */
   static String go(Path checkout) {
     return """
-        set -e
-        export GOPROXY=off
-        go mod init example
-        go mod edit -replace 'ring-daemon.local/ringdaemon=%s/docs/clients/go'
-        go get ring-daemon.local/ringdaemon
-        go build -o example
-        exec ./example\
-        """
+    set -e
+    export GOPROXY=off
+    go mod init example
+    go mod edit -replace 'ring-daemon.local/ringdaemon=%s/docs/clients/go'
+    go get ring-daemon.local/ringdaemon
+    go build -o example
+    exec ./example\
+    """
         .formatted(checkout);
   }
 

@@ -49,14 +49,13 @@ class RestartIT {
                 .POST(HttpRequest.BodyPublishers.ofString(KEYS)))
         .filter(answer -> answer.statusCode() != 503)
         .map(HttpResponse::body)
-        .map(
-            body ->
-                DaemonProcess.JSON
-                    .readTree(body)
-                    .path("results")
-                    .valueStream()
-                    .map(result -> result.path("instances").path(0).path("id").asString(""))
-                    .toList());
+        .map(body ->
+            DaemonProcess.JSON
+                .readTree(body)
+                .path("results")
+                .valueStream()
+                .map(result -> result.path("instances").path(0).path("id").asString(""))
+                .toList());
   }
 
   /** Waits for a condition, and checks meanwhile that no daemon names other owners. */
@@ -156,9 +155,8 @@ class RestartIT {
     for (DaemonProcess node : cluster.nodes) {
       node.ring()
           .path("instances")
-          .forEach(
-              one ->
-                  seen.add(one.path("state").asString("") + " " + one.path("status").asString("")));
+          .forEach(one ->
+              seen.add(one.path("state").asString("") + " " + one.path("status").asString("")));
     }
     return seen.size() == 9 && seen.stream().allMatch("ACTIVE healthy"::equals);
   }

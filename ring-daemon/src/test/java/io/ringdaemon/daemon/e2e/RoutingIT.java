@@ -173,12 +173,11 @@ class RoutingIT {
   private void deployUnderLoad() throws Exception {
     ScheduledExecutorService load = Executors.newScheduledThreadPool(proxies.size());
     try {
-      proxies.forEach(
-          (name, proxy) -> {
-            var unused =
-                load.scheduleWithFixedDelay(
-                    () -> record(name, () -> sendNext(proxy)), 0, 100, TimeUnit.MILLISECONDS);
-          });
+      proxies.forEach((name, proxy) -> {
+        var unused =
+            load.scheduleWithFixedDelay(
+                () -> record(name, () -> sendNext(proxy)), 0, 100, TimeUnit.MILLISECONDS);
+      });
       replaceAllAtOnce();
       restartOne();
       restartLeadersServer();
@@ -227,19 +226,18 @@ class RoutingIT {
 
   private List<EchoRequests.Rest> beginLongRequests() {
     List<EchoRequests.Rest> open = new ArrayList<>();
-    proxies.forEach(
-        (name, proxy) ->
-            record(
-                name,
-                () -> {
-                  for (EchoRequests.Rest rest :
-                      List.of(
-                          proxy.beginUpload("a"),
-                          proxy.beginDownload("b"),
-                          proxy.beginWebSocket("c"))) {
-                    open.add(() -> record(name + ", begun before the deploy", rest));
-                  }
-                }));
+    proxies.forEach((name, proxy) ->
+        record(
+            name,
+            () -> {
+              for (EchoRequests.Rest rest :
+                  List.of(
+                      proxy.beginUpload("a"),
+                      proxy.beginDownload("b"),
+                      proxy.beginWebSocket("c"))) {
+                open.add(() -> record(name + ", begun before the deploy", rest));
+              }
+            }));
     return open;
   }
 

@@ -216,16 +216,15 @@ class SecretsIT {
 
   private static List<String> marksIn(Map<String, String> texts) {
     return texts.entrySet().stream()
-        .flatMap(
-            text ->
-                Stream.concat(
-                        Stream.of(text.getValue()),
-                        BASE64
-                            .matcher(text.getValue())
-                            .results()
-                            .map(it -> new String(Base64.getDecoder().decode(it.group()), UTF_8)))
-                    .flatMap(it -> MARK.matcher(it).results())
-                    .map(it -> it.group() + " in " + text.getKey()))
+        .flatMap(text ->
+            Stream.concat(
+                    Stream.of(text.getValue()),
+                    BASE64
+                        .matcher(text.getValue())
+                        .results()
+                        .map(it -> new String(Base64.getDecoder().decode(it.group()), UTF_8)))
+                .flatMap(it -> MARK.matcher(it).results())
+                .map(it -> it.group() + " in " + text.getKey()))
         .distinct()
         .toList();
   }

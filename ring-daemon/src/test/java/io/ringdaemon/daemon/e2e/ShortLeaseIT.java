@@ -162,11 +162,10 @@ class ShortLeaseIT {
         .token(Files.readString(folder.resolve(node.name + "/worker.token")).strip())
         .caFile(folder.resolve("hosts.pem"))
         .lease(Duration.ofSeconds(5))
-        .start(
-            term -> {
-              terms.incrementAndGet();
-              term.await(Duration.ofHours(1));
-            });
+        .start(term -> {
+          terms.incrementAndGet();
+          term.await(Duration.ofHours(1));
+        });
   }
 
   /** A holder that has stopped begins again, because it has no rival. */

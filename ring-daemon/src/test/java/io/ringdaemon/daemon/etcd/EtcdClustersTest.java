@@ -369,10 +369,8 @@ public class EtcdClustersTest {
     assertThat(hosts).allMatch(it -> it.rivals.summary().isEmpty());
     time.runFor(Duration.ofSeconds(5));
     assertThat(hosts)
-        .allMatch(
-            it ->
-                it.rivals.summary().orElseThrow().problems().get(0).code()
-                    == ProblemCode.TWO_LEADERS);
+        .allMatch(it ->
+            it.rivals.summary().orElseThrow().problems().get(0).code() == ProblemCode.TWO_LEADERS);
     two.leads = false;
     time.runFor(Duration.ofSeconds(10));
     assertThat(hosts).allMatch(it -> it.rivals.summary().isEmpty());

@@ -74,13 +74,11 @@ class HooksTest {
             1,
             onStart,
             onStop);
-    loop.execute(
-        () -> {
-          member = LoneMember.start(loop.world(), store);
-          hooks =
-              new Hooks(
-                  loop.world(), config, member, epoch -> mayStart, RealHooks.RUN, Metrics.noop());
-        });
+    loop.execute(() -> {
+      member = LoneMember.start(loop.world(), store);
+      hooks =
+          new Hooks(loop.world(), config, member, epoch -> mayStart, RealHooks.RUN, Metrics.noop());
+    });
     loop.until("it leads", () -> member != null && member.election().orElseThrow().leads());
   }
 
@@ -157,12 +155,11 @@ class HooksTest {
     loop.until("the start hook has run", () -> notes().size() == 1);
     CompletableFuture<Void> left = new CompletableFuture<>();
 
-    loop.execute(
-        () -> {
-          member.leave();
-          hooks.part(Duration.ofDays(1)).thenAccept(left::complete);
-          holdTimeUntil(left);
-        });
+    loop.execute(() -> {
+      member.leave();
+      hooks.part(Duration.ofDays(1)).thenAccept(left::complete);
+      holdTimeUntil(left);
+    });
     loop.until("it has left", left::isDone);
 
     assertThat(notes()).hasSize(2);
@@ -196,11 +193,10 @@ class HooksTest {
     start(note());
     loop.until("the start hook has run", () -> notes().size() == 1);
 
-    loop.execute(
-        () -> {
-          loop.standStill(Duration.ofSeconds(2));
-          store.cas(KEY, ring -> ring.with(InstanceDesc.of("a", "a:80", "").withTimestamp(1, 1)));
-        });
+    loop.execute(() -> {
+      loop.standStill(Duration.ofSeconds(2));
+      store.cas(KEY, ring -> ring.with(InstanceDesc.of("a", "a:80", "").withTimestamp(1, 1)));
+    });
 
     loop.runFor(Duration.ofSeconds(1));
     loop.until("it leads again", () -> member.election().orElseThrow().leads() && !hooks.busy());

@@ -40,7 +40,8 @@ final class CortexProcess extends Partner {
       throws IOException {
     String memberlist =
         """
-        {node_name: %s, bind_addr: [127.0.0.1], bind_port: %d, advertise_addr: 127.0.0.1, advertise_port: %2$d, join_members: ["127.0.0.1:%d"]}"""
+        {node_name: %s, bind_addr: [127.0.0.1], bind_port: %d, advertise_addr: 127.0.0.1, advertise_port: %2$d, join_members: ["127.0.0.1:%d"]}\
+        """
             .formatted(id, gossipPort, seed);
     return start(id, target, folder, "{store: memberlist}", memberlist);
   }

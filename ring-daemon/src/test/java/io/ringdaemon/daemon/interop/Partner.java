@@ -124,10 +124,9 @@ abstract class Partner implements AutoCloseable {
   long conflicts() throws IOException {
     try (var lines = Files.lines(log)) {
       return lines
-          .filter(
-              line ->
-                  line.contains("failed to CAS, revision and version did not match in etcd")
-                      || line.contains("error CASing, trying again"))
+          .filter(line ->
+              line.contains("failed to CAS, revision and version did not match in etcd")
+                  || line.contains("error CASing, trying again"))
           .count();
     }
   }

@@ -73,9 +73,8 @@ final class SerfChecks implements AutoCloseable {
     Map<String, String> states = new TreeMap<>();
     node.json("/api/v1/members")
         .path("members")
-        .forEach(
-            member ->
-                states.put(member.path("name").asString(""), member.path("status").asString("")));
+        .forEach(member ->
+            states.put(member.path("name").asString(""), member.path("status").asString("")));
     return states;
   }
 

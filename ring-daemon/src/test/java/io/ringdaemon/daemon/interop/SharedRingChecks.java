@@ -88,10 +88,9 @@ record SharedRingChecks(
         id + " is ACTIVE in " + ring,
         () ->
             pages()
-                .allMatch(
-                    page ->
-                        page.containsKey(id)
-                            && page.get(id).path("state").asString("").equals("ACTIVE")));
+                .allMatch(page ->
+                    page.containsKey(id)
+                        && page.get(id).path("state").asString("").equals("ACTIVE")));
   }
 
   String awaitGone(String id) {

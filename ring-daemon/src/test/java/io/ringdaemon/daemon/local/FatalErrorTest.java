@@ -29,18 +29,15 @@ class FatalErrorTest {
     JvmLog.allow(new StackOverflowError());
     NettyLoop loop = new NettyLoop(Metrics.noop());
     try {
-      loop.execute(
-          () -> {
-            throw new StackOverflowError();
-          });
-      loop.execute(
-          () -> {
-            throw new NoClassDefFoundError("a");
-          });
-      loop.execute(
-          () -> {
-            throw new OutOfMemoryError("Cannot reserve 9 bytes of direct buffer memory");
-          });
+      loop.execute(() -> {
+        throw new StackOverflowError();
+      });
+      loop.execute(() -> {
+        throw new NoClassDefFoundError("a");
+      });
+      loop.execute(() -> {
+        throw new OutOfMemoryError("Cannot reserve 9 bytes of direct buffer memory");
+      });
       CompletableFuture<Boolean> next = new CompletableFuture<>();
       loop.execute(() -> next.complete(true));
 
@@ -98,10 +95,9 @@ class FatalErrorTest {
       OutOfMemoryError error = new OutOfMemoryError("Java heap space");
       if (args[0].equals("loop")) {
         new NettyLoop(Metrics.noop())
-            .execute(
-                () -> {
-                  throw error;
-                });
+            .execute(() -> {
+              throw error;
+            });
       } else { // a library caught it
         LogSetup.start(LogLevel.INFO, LogFormat.TEXT);
         System.getLogger("io.netty").log(Level.WARNING, "a task raised an exception", error);

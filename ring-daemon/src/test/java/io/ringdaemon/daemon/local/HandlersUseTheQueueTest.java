@@ -34,9 +34,8 @@ class HandlersUseTheQueueTest {
               .matcher(source)
               .results()
               .filter(method -> DIRECT.matcher(method.group(2)).find())
-              .forEach(
-                  method ->
-                      found.add(file.getFileName().toString().replace("java", method.group(1))));
+              .forEach(method ->
+                  found.add(file.getFileName().toString().replace("java", method.group(1))));
         }
       }
     }

@@ -14,10 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 class JvmLogTest {
   private static void failOnALoop() {
     NettyLoop loop = new NettyLoop(Metrics.noop());
-    loop.execute(
-        () -> {
-          throw new IllegalStateException("a \"planted\"\nbug");
-        });
+    loop.execute(() -> {
+      throw new IllegalStateException("a \"planted\"\nbug");
+    });
     CompletableFuture.runAsync(loop::stop, loop).join();
   }
 
@@ -32,11 +31,10 @@ class JvmLogTest {
   void itIsFoundInTheFileOfItsDaemon(@TempDir Path folder) throws Exception {
     Path log = Files.createFile(folder.resolve("one.log"));
     Thread daemon =
-        new Thread(
-            () -> {
-              JvmLog.redirectTo(log);
-              failOnALoop();
-            });
+        new Thread(() -> {
+          JvmLog.redirectTo(log);
+          failOnALoop();
+        });
     daemon.start();
     daemon.join();
 

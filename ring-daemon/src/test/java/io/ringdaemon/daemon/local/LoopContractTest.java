@@ -36,19 +36,17 @@ class LoopContractTest {
     CompletableFuture<Order> order = new CompletableFuture<>();
     AtomicInteger queued = new AtomicInteger();
     AtomicInteger run = new AtomicInteger();
-    loop.execute(
-        () -> {
-          long due = loop.nanoTime() + TIMER.toNanos();
-          loop.after(TIMER, () -> order.complete(new Order(queued.get(), run.get())));
-          for (int i = 0; i < TASKS; i++) {
-            loop.execute(
-                () -> {
-                  work.run();
-                  run.incrementAndGet();
-                });
-            queued.addAndGet(loop.nanoTime() - due < 0 ? 1 : 0);
-          }
+    loop.execute(() -> {
+      long due = loop.nanoTime() + TIMER.toNanos();
+      loop.after(TIMER, () -> order.complete(new Order(queued.get(), run.get())));
+      for (int i = 0; i < TASKS; i++) {
+        loop.execute(() -> {
+          work.run();
+          run.incrementAndGet();
         });
+        queued.addAndGet(loop.nanoTime() - due < 0 ? 1 : 0);
+      }
+    });
     return order;
   }
 
@@ -63,18 +61,17 @@ class LoopContractTest {
     WorkQueue queue = WorkQueue.of(loop);
     CompletableFuture<Integer> beforeTimer = new CompletableFuture<>();
     AtomicInteger run = new AtomicInteger();
-    loop.execute(
-        () -> {
-          loop.after(TIMER, () -> beforeTimer.complete(run.get()));
-          for (int i = 0; i < TASKS; i++) {
-            queue.execute(
-                Lane.TABLES,
-                () -> {
-                  work.run();
-                  run.incrementAndGet();
-                });
-          }
-        });
+    loop.execute(() -> {
+      loop.after(TIMER, () -> beforeTimer.complete(run.get()));
+      for (int i = 0; i < TASKS; i++) {
+        queue.execute(
+            Lane.TABLES,
+            () -> {
+              work.run();
+              run.incrementAndGet();
+            });
+      }
+    });
     return beforeTimer.thenCompose(
         count -> queue.call(Ticket.of(Lane.TABLES), () -> false, () -> count));
   }
@@ -116,11 +113,10 @@ class LoopContractTest {
   void theLastTaskOfAnExecutorMaySetATimer() throws Exception {
     var executor = Executors.newSingleThreadScheduledExecutor();
     Loop loop = new ExecutorLoop(executor);
-    loop.execute(
-        () -> {
-          executor.shutdown();
-          loop.after(TIMER, () -> {});
-        });
+    loop.execute(() -> {
+      executor.shutdown();
+      loop.after(TIMER, () -> {});
+    });
     assertThat(executor.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
   }
 }

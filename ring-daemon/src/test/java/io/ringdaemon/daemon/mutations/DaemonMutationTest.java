@@ -46,11 +46,10 @@ class DaemonMutationTest {
   @Test
   void eachStillChangesItsSourceAndNamesATest() {
     assertThat(ALL)
-        .allSatisfy(
-            mutation -> {
-              assertThatCode(mutation::mutated).doesNotThrowAnyException();
-              assertThatCode(() -> select(mutation.scenario())).doesNotThrowAnyException();
-            });
+        .allSatisfy(mutation -> {
+          assertThatCode(mutation::mutated).doesNotThrowAnyException();
+          assertThatCode(() -> select(mutation.scenario())).doesNotThrowAnyException();
+        });
   }
 
   @ParameterizedTest
@@ -129,9 +128,8 @@ class DaemonMutationTest {
         .execute(
             LauncherDiscoveryRequestBuilder.request().selectors(select(args[0])).build(), results);
     var failures = results.getSummary().getFailures();
-    failures.forEach(
-        it ->
-            System.out.println("failed: " + it.getException().toString().replaceAll("\\s+", " ")));
+    failures.forEach(it ->
+        System.out.println("failed: " + it.getException().toString().replaceAll("\\s+", " ")));
     Runtime.getRuntime().halt(failures.isEmpty() ? 0 : TEST_FAILED);
   }
 }

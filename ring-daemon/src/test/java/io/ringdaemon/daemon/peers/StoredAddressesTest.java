@@ -36,11 +36,10 @@ class StoredAddressesTest {
   private void run(int seconds) {
     for (int i = 0; i < seconds; i++) {
       time.runFor(Duration.ofSeconds(1));
-      node.enter(
-          () -> {
-            addresses.publish("a", own, node.nanoTime());
-            addresses.removeGone(Set.of("a", "runs"), Set.of("left"), true, node.nanoTime());
-          });
+      node.enter(() -> {
+        addresses.publish("a", own, node.nanoTime());
+        addresses.removeGone(Set.of("a", "runs"), Set.of("left"), true, node.nanoTime());
+      });
     }
   }
 

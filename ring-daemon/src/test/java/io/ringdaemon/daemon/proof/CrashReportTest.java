@@ -17,13 +17,12 @@ class CrashReportTest {
 
   @Test
   void itIsRepeatedUntilALeaderHasDecided() {
-    send(
-        attempt ->
-            switch (attempt) {
-              case 1 -> throw new HttpProblem(503, "This host grants no pools.");
-              case 2 -> CompletableFuture.failedStage(new IllegalStateException("no leader"));
-              default -> CompletableFuture.completedStage(attempt > 3);
-            });
+    send(attempt ->
+        switch (attempt) {
+          case 1 -> throw new HttpProblem(503, "This host grants no pools.");
+          case 2 -> CompletableFuture.failedStage(new IllegalStateException("no leader"));
+          default -> CompletableFuture.completedStage(attempt > 3);
+        });
     assertThat(attempts).isEqualTo(4);
   }
 

@@ -67,11 +67,10 @@ class LeaseServiceTest {
 
   @BeforeEach
   void start() {
-    node.enter(
-        () -> {
-          member = LoneMember.start(node.world(), store);
-          leases = new LeaseService(node.world(), unreliable, member, LoneMember.NODE.life());
-        });
+    node.enter(() -> {
+      member = LoneMember.start(node.world(), store);
+      leases = new LeaseService(node.world(), unreliable, member, LoneMember.NODE.life());
+    });
   }
 
   private <T> T on(Supplier<T> work) {

@@ -51,18 +51,16 @@ final class LongPollsTest {
     for (int i = 0; i < 4000; i++) {
       CompletableFuture<Status> answer = ask(1, Duration.ofMinutes(5));
       waiting.add(
-          answer.thenApply(
-              status -> {
-                threads.add(Thread.currentThread().getName());
-                return status;
-              }));
+          answer.thenApply(status -> {
+            threads.add(Thread.currentThread().getName());
+            return status;
+          }));
     }
     answers.submit(() -> {}).get(); // all of them wait now
-    loop.execute(
-        () -> {
-          index.incrementAndGet();
-          polls.wake(List.of("ring"));
-        });
+    loop.execute(() -> {
+      index.incrementAndGet();
+      polls.wake(List.of("ring"));
+    });
 
     Status first = waiting.get(0).get(1, TimeUnit.MINUTES);
     assertThat(first.index()).isEqualTo(2);

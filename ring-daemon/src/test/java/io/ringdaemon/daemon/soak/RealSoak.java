@@ -95,11 +95,10 @@ public final class RealSoak {
         .atMost(duration.plus(SETTLED))
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(100))
-        .until(
-            () -> {
-              round();
-              return System.nanoTime() >= end;
-            });
+        .until(() -> {
+          round();
+          return System.nanoTime() >= end;
+        });
     continueSome(true);
     for (DaemonProcess node : cluster.nodes) {
       if (asked.remove(node)) {

@@ -74,11 +74,10 @@ class GuardTest {
         .atMost(Duration.ofMinutes(1))
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              Optional.ofNullable(due.poll()).ifPresent(Runnable::run);
-              return condition.call();
-            });
+        .until(() -> {
+          Optional.ofNullable(due.poll()).ifPresent(Runnable::run);
+          return condition.call();
+        });
   }
 
   @Test

@@ -157,12 +157,8 @@ class ElectionsTest {
         .hasMessageContainingAll("ring of daemons", "another name");
     assertThatThrownBy(() -> candidate("bill ing", "x").start(UNTIL_INTERRUPTED).await())
         .hasMessageContainingAll("Invalid name \"bill ing\"", "letters");
-    assertThatThrownBy(
-            () ->
-                candidate("billing", "x")
-                    .lease(Duration.ofSeconds(1))
-                    .start(UNTIL_INTERRUPTED)
-                    .await())
+    assertThatThrownBy(() ->
+            candidate("billing", "x").lease(Duration.ofSeconds(1)).start(UNTIL_INTERRUPTED).await())
         .hasMessageContaining("from 5s to 10m");
   }
 }

@@ -40,19 +40,18 @@ public class HostChangesTest {
       LoneDaemon node, String voter, Function<Vote, CompletionStage<String>> reload) {
     var voters = new VoterList(List.of(voter));
     Vote vote =
-        node.create(
-            () ->
-                new Vote(
-                    new Vote.Context(
-                        node.world,
-                        "default",
-                        SELF,
-                        address -> Optional.of(SELF).filter(any -> address.equals("self:1")),
-                        new Silence(),
-                        new Silence(),
-                        1),
-                    StampedList.configured(voters),
-                    voters));
+        node.create(() ->
+            new Vote(
+                new Vote.Context(
+                    node.world,
+                    "default",
+                    SELF,
+                    address -> Optional.of(SELF).filter(any -> address.equals("self:1")),
+                    new Silence(),
+                    new Silence(),
+                    1),
+                StampedList.configured(voters),
+                voters));
     return new HostChanges(
         node.world.loop(),
         "self:1",

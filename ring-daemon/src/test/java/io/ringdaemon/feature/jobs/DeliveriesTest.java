@@ -80,18 +80,17 @@ class DeliveriesTest implements EventHooks {
     if (jobs != null) {
       node.enter(jobs::stop);
     }
-    node.enter(
-        () -> {
-          var member =
-              new JobMember(
-                  node.world(),
-                  new TableStore.Values(store, ValueStore.IN_MEMORY),
-                  LoneMember.NODE,
-                  ring,
-                  new NoDisk<>(JobTable.EMPTY));
-          var config = new JobsConfig(List.of(CHAT, LOG), List.of(), List.of(CHAT));
-          jobs = JobsTest.feature(node.world(), store, ring, member, config, this);
-        });
+    node.enter(() -> {
+      var member =
+          new JobMember(
+              node.world(),
+              new TableStore.Values(store, ValueStore.IN_MEMORY),
+              LoneMember.NODE,
+              ring,
+              new NoDisk<>(JobTable.EMPTY));
+      var config = new JobsConfig(List.of(CHAT, LOG), List.of(), List.of(CHAT));
+      jobs = JobsTest.feature(node.world(), store, ring, member, config, this);
+    });
     site = new Site(new FakeService().with(jobs));
     time.runFor(Duration.ofSeconds(30));
   }

@@ -40,19 +40,18 @@ class FullStoreTest {
   private JobMember member;
 
   FullStoreTest() {
-    node.enter(
-        () -> {
-          World world = node.world();
-          var store =
-              new RemoteKvStore(world, backend, RemoteKvStore.Settings.DEFAULTS, Metrics.noop());
-          member =
-              new JobMember(
-                  world,
-                  new TableStore.Values(store, store),
-                  LoneMember.NODE,
-                  LoneMember.start(world, store),
-                  new NoDisk<>(JobTable.EMPTY));
-        });
+    node.enter(() -> {
+      World world = node.world();
+      var store =
+          new RemoteKvStore(world, backend, RemoteKvStore.Settings.DEFAULTS, Metrics.noop());
+      member =
+          new JobMember(
+              world,
+              new TableStore.Values(store, store),
+              LoneMember.NODE,
+              LoneMember.start(world, store),
+              new NoDisk<>(JobTable.EMPTY));
+    });
     time.runFor(Duration.ofSeconds(30));
   }
 

@@ -253,12 +253,11 @@ class JobApiTest {
     World host =
         new World(
             InstantSource.offset(kept.clock(), Duration.ofDays(1)), kept.loop(), kept.chance());
-    node.enter(
-        () ->
-            site =
-                new Site(
-                    new FakeService()
-                        .with(JobsTest.feature(host, new InMemoryKvStore(kept), ring, member))));
+    node.enter(() ->
+        site =
+            new Site(
+                new FakeService()
+                    .with(JobsTest.feature(host, new InMemoryKvStore(kept), ring, member))));
 
     assertThat(answer("begin?every=24h", 409).path("warning").asString())
         .contains("24 hours ahead");

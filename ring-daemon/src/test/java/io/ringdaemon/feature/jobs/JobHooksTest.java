@@ -147,10 +147,9 @@ class JobHooksTest {
   private static LoneDaemon withHooksForAllEvents(List<HookConfig> webhooks) {
     List<String> hooks =
         webhooks.stream()
-            .map(
-                it ->
-                    "{webhook: '%s', format: %s}"
-                        .formatted(it.webhook(), it.format().name().toLowerCase(Locale.ROOT)))
+            .map(it ->
+                "{webhook: '%s', format: %s}"
+                    .formatted(it.webhook(), it.format().name().toLowerCase(Locale.ROOT)))
             .toList();
     return new LoneDaemon(
         "jobs.on_failure=" + hooks, "jobs.on_overdue=" + hooks, "jobs.on_recovery=" + hooks);

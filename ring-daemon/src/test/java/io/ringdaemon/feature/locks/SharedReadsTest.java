@@ -15,11 +15,10 @@ import org.junit.jupiter.api.Test;
 class SharedReadsTest {
   private final List<CompletableFuture<Result<LockResult>>> sent = new ArrayList<>();
   private final SharedReads reads =
-      new SharedReads(
-          command -> {
-            sent.add(new CompletableFuture<>());
-            return sent.get(sent.size() - 1);
-          });
+      new SharedReads(command -> {
+        sent.add(new CompletableFuture<>());
+        return sent.get(sent.size() - 1);
+      });
 
   private CompletableFuture<Result<LockResult>> read() {
     return reads

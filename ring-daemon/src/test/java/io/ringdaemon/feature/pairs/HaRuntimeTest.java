@@ -212,13 +212,12 @@ class HaRuntimeTest {
     }
     assertThat(proxy.status().orElseThrow().clusters())
         .singleElement()
-        .satisfies(
-            cluster -> {
-              assertThat(cluster.id().tenant()).isEqualTo("team");
-              assertThat(cluster.replica()).isEqualTo("a");
-              assertThat(cluster.standby()).isEqualTo("b");
-              assertThat(cluster.duplicates()).isEqualTo(2);
-            });
+        .satisfies(cluster -> {
+          assertThat(cluster.id().tenant()).isEqualTo("team");
+          assertThat(cluster.replica()).isEqualTo("a");
+          assertThat(cluster.standby()).isEqualTo("b");
+          assertThat(cluster.duplicates()).isEqualTo(2);
+        });
   }
 
   @ParameterizedTest
@@ -280,12 +279,11 @@ class HaRuntimeTest {
   private void awaitStandby(String cluster, WriteFormat format, Series... ofElected) {
     Awaitility.await()
         .atMost(Duration.ofSeconds(30))
-        .until(
-            () -> {
-              post(format, ofElected);
-              post(WriteFormat.V1, series(cluster, "b"));
-              return elected(cluster).equals("b");
-            });
+        .until(() -> {
+          post(format, ofElected);
+          post(WriteFormat.V1, series(cluster, "b"));
+          return elected(cluster).equals("b");
+        });
   }
 
   @ParameterizedTest

@@ -45,13 +45,11 @@ class LabelCollisionsTest {
     assertThat(
             found(format, series(5, "kafka_lag", cluster, replica), series(5, "up", "prod", "a")))
         .singleElement()
-        .satisfies(
-            it -> {
-              assertThat(it.what())
-                  .contains("kafka_lag of the job \"kafka\" has a label \"" + label, "pair prod");
-              assertThat(it.action())
-                  .contains("target_label: exported_" + label, "regex: " + label);
-            });
+        .satisfies(it -> {
+          assertThat(it.what())
+              .contains("kafka_lag of the job \"kafka\" has a label \"" + label, "pair prod");
+          assertThat(it.action()).contains("target_label: exported_" + label, "regex: " + label);
+        });
 
     nanos += Duration.ofMinutes(6).toNanos();
     assertThat(collisions.problems()).isEmpty();

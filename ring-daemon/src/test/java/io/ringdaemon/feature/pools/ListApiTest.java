@@ -99,8 +99,8 @@ class ListApiTest {
   void onlyOperatorsSetSettingsAndReadersSeeTheirColumns() {
     String list =
         """
-      {"items": [{"name": "door", "data": "{\\"w\\": 1500, \\"z\\": \\"<i>\\", \\"key\\": \\"tulip\\"}"}]}
-      """;
+        {"items": [{"name": "door", "data": "{\\"w\\": 1500, \\"z\\": \\"<i>\\", \\"key\\": \\"tulip\\"}"}]}
+        """;
     String tag = ask("PUT", POOL, list).headers().get("ETag");
     assertThat(
             ask("PATCH", POOL, "{\"settings\": {\"weightColumn\": \"w\", \"zoneColumn\": \"z\"}}")
@@ -135,11 +135,10 @@ class ListApiTest {
     fail(ELECTION + "/candidates/c", "leader", "ValueError: tulip");
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () -> {
-              assertThat(ask("GET", POOL, "").body()).contains("w: exit code 3: login with tulip");
-              assertThat(ask("GET", ELECTION, "").body()).contains("c: ValueError: tulip");
-            });
+        .untilAsserted(() -> {
+          assertThat(ask("GET", POOL, "").body()).contains("w: exit code 3: login with tulip");
+          assertThat(ask("GET", ELECTION, "").body()).contains("c: ValueError: tulip");
+        });
     assertThat(site.get(POOL).body()).contains("\"w: exit code 3\"");
     for (String path :
         List.of(

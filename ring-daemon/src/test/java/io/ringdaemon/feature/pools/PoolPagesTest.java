@@ -103,14 +103,13 @@ final class PoolPagesTest {
     Map<String, Object> body = new HashMap<>(Map.of("incarnation", "i0", "lease", lease));
     await()
         .atMost(Duration.ofMinutes(2))
-        .until(
-            () -> {
-              body.put("seen", answer.get().path("version").asLong(0));
-              TextResponse response =
-                  operator.postJson(path + "?wait=0s", JSON.writeValueAsString(body));
-              answer.set(JSON.readTree(response.body()));
-              return answer.get().path("hold").size() == items;
-            });
+        .until(() -> {
+          body.put("seen", answer.get().path("version").asLong(0));
+          TextResponse response =
+              operator.postJson(path + "?wait=0s", JSON.writeValueAsString(body));
+          answer.set(JSON.readTree(response.body()));
+          return answer.get().path("hold").size() == items;
+        });
     return answer.get();
   }
 
@@ -205,11 +204,10 @@ final class PoolPagesTest {
                 Map.of(failing, "exit code 3: secret-error")));
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              operator.postJson(worker("w") + "?wait=0s", failure);
-              return reader.page("/pools/meters").body().contains("exit code 3");
-            });
+        .until(() -> {
+          operator.postJson(worker("w") + "?wait=0s", failure);
+          return reader.page("/pools/meters").body().contains("exit code 3");
+        });
 
     Page pool = Page.open(reader, "/pools/meters");
     assertThat(pool.behind(shown))

@@ -196,9 +196,8 @@ class PoolsTest {
               "Unknown field",
               "{\"items\": []}",
               "--force")
-          .forEach(
-              (json, cause) ->
-                  assertThat(site.ask("PUT", POOL, JSON, json).body()).contains(cause));
+          .forEach((json, cause) ->
+              assertThat(site.ask("PUT", POOL, JSON, json).body()).contains(cause));
       assertThat(site.ask("PATCH", POOL, JSON, "{\"remove\": [\"0\"]}").body()).contains("--force");
       assertThat(site.ask("PUT", POOL + "%20", JSON, "{\"count\": 1}").body())
           .contains("Invalid name");

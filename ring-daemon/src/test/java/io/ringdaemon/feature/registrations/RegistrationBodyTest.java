@@ -23,14 +23,14 @@ class RegistrationBodyTest {
       quoteCharacter = '`',
       textBlock =
           """
-      'port': 9000                       | 192.0.2.1:9000
-      'port': '9000'                     | 192.0.2.1:9000
-      'port': null, 'address': ''        | 192.0.2.1
-      'address': 'web'                   | web
-      'address': 'web:80'                | web:80
-      'address': 'web:80', 'port': 80    | web:80
-      'address': '[::1]', 'port': 80     | [::1]:80
-      """)
+          'port': 9000                       | 192.0.2.1:9000
+          'port': '9000'                     | 192.0.2.1:9000
+          'port': null, 'address': ''        | 192.0.2.1
+          'address': 'web'                   | web
+          'address': 'web:80'                | web:80
+          'address': 'web:80', 'port': 80    | web:80
+          'address': '[::1]', 'port': 80     | [::1]:80
+          """)
   void anAddressIsAccepted(String fields, String address) {
     assertThat(read(fields).address()).isEqualTo(address);
   }
@@ -41,16 +41,16 @@ class RegistrationBodyTest {
       quoteCharacter = '`',
       textBlock =
           """
-      'address': '0.0.0.0'               | at which other hosts reach
-      'address': '::'                    | at which other hosts reach
-      'address': 'web:80', 'port': 81    | a host without a port
-      'port': 0                          | from 1 to 65535
-      'port': '65536'                    | from 1 to 65535
-      'port': 80.5                       | from 1 to 65535
-      'ttl': [5]                         | from 1s to 10m
-      'zone': 1                          | use a text
-      'lease': 5                         | Unknown field
-      """)
+          'address': '0.0.0.0'               | at which other hosts reach
+          'address': '::'                    | at which other hosts reach
+          'address': 'web:80', 'port': 81    | a host without a port
+          'port': 0                          | from 1 to 65535
+          'port': '65536'                    | from 1 to 65535
+          'port': 80.5                       | from 1 to 65535
+          'ttl': [5]                         | from 1s to 10m
+          'zone': 1                          | use a text
+          'lease': 5                         | Unknown field
+          """)
   void aRefusalSaysWhatToUse(String fields, String message) {
     assertThatThrownBy(() -> read(fields)).hasMessageContaining(message);
   }

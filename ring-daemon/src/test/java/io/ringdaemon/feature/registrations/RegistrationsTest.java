@@ -42,19 +42,18 @@ final class RegistrationsTest {
   /** With a small share of the heap, and a store of its own. */
   private static Feature feature(LoneDaemon node) {
     Registrar registrar =
-        node.create(
-            () -> {
-              var made =
-                  new Registrar(
-                      node.world,
-                      new NodeLife("host", 1),
-                      STORE,
-                      any -> new Liveness.Report(Liveness.State.ALIVE, Instant.EPOCH),
-                      1 << 20,
-                      (ring, event) -> {});
-              made.onClusterKnown();
-              return made;
-            });
+        node.create(() -> {
+          var made =
+              new Registrar(
+                  node.world,
+                  new NodeLife("host", 1),
+                  STORE,
+                  any -> new Liveness.Report(Liveness.State.ALIVE, Instant.EPOCH),
+                  1 << 20,
+                  (ring, event) -> {});
+          made.onClusterKnown();
+          return made;
+        });
     return new Registrations(
         node.world,
         Runnable::run,

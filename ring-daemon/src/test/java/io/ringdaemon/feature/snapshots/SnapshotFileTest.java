@@ -80,10 +80,8 @@ class SnapshotFileTest {
 
   @Test
   void aMissingDirectoryIsNamed() {
-    assertThatThrownBy(
-            () ->
-                SnapshotFile.write(
-                    folder.resolve("none/a.snap"), SnapshotContent.getDefaultInstance()))
+    assertThatThrownBy(() ->
+            SnapshotFile.write(folder.resolve("none/a.snap"), SnapshotContent.getDefaultInstance()))
         .hasMessageContaining("its directory doesn't exist");
   }
 

@@ -208,12 +208,11 @@ class SnapshotsTest {
         "jobs",
         table ->
             Pool.numbers(10_000)
-                .forEach(
-                    name ->
-                        table
-                            .addEntriesBuilder()
-                            .setName(name)
-                            .setContent(job.toBuilder().setName(name).build().toByteString())));
+                .forEach(name ->
+                    table
+                        .addEntriesBuilder()
+                        .setName(name)
+                        .setContent(job.toBuilder().setName(name).build().toByteString())));
     assertRefused("more than 10,000 jobs", Files.readAllBytes(file));
     SnapshotFiles.change(file, "jobs", table -> table.setSeveralRings(true));
     assertThat(snapshot("restore", "--dry-run").out()).contains("fits: 10,001 new");
@@ -338,11 +337,8 @@ class SnapshotsTest {
             if (value("setting").isEmpty() || isLost.getAndSet(true)) {
               byte[] bytes = answer.body().getBytes(StandardCharsets.UTF_8);
               Stream.of("X-Ring-Daemon", "Content-Type")
-                  .forEach(
-                      name ->
-                          exchange
-                              .getResponseHeaders()
-                              .put(name, answer.headers().allValues(name)));
+                  .forEach(name ->
+                      exchange.getResponseHeaders().put(name, answer.headers().allValues(name)));
               exchange.sendResponseHeaders(answer.statusCode(), bytes.length);
               exchange.getResponseBody().write(bytes);
             } else if (isDeletedAgain) {

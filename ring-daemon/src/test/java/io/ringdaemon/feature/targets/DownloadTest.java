@@ -90,15 +90,14 @@ class DownloadTest {
   /** Answers one request with {@code response}. Returns it once the client has hung up. */
   private static FutureTask<String> serve(ServerSocket server, String response) {
     var request =
-        new FutureTask<>(
-            () -> {
-              try (Socket client = server.accept()) {
-                InputStream in = client.getInputStream();
-                String first = new String(in.readNBytes(1), UTF_8);
-                client.getOutputStream().write(response.getBytes(UTF_8));
-                return first + new String(in.readAllBytes(), UTF_8);
-              }
-            });
+        new FutureTask<>(() -> {
+          try (Socket client = server.accept()) {
+            InputStream in = client.getInputStream();
+            String first = new String(in.readNBytes(1), UTF_8);
+            client.getOutputStream().write(response.getBytes(UTF_8));
+            return first + new String(in.readAllBytes(), UTF_8);
+          }
+        });
     var thread = new Thread(request);
     thread.setDaemon(true);
     thread.start();

@@ -162,15 +162,14 @@ class FileSdTest {
     String problems = String.join("\n", list.problems());
     assertThat(direct.keySet()).containsAll(readable);
     SoftAssertions softly = new SoftAssertions();
-    texts.forEach(
-        (file, text) -> {
-          List<String> expected = direct.getOrDefault(file, List.of());
-          if (onlyHere.containsKey(file)) {
-            expected = List.of(onlyHere.get(file));
-          }
-          softly.assertThat(shared.getOrDefault(file, List.of())).as(text).isEqualTo(expected);
-          softly.assertThat(!expected.isEmpty() || problems.contains(file)).as(text).isTrue();
-        });
+    texts.forEach((file, text) -> {
+      List<String> expected = direct.getOrDefault(file, List.of());
+      if (onlyHere.containsKey(file)) {
+        expected = List.of(onlyHere.get(file));
+      }
+      softly.assertThat(shared.getOrDefault(file, List.of())).as(text).isEqualTo(expected);
+      softly.assertThat(!expected.isEmpty() || problems.contains(file)).as(text).isTrue();
+    });
     softly.assertAll();
   }
 

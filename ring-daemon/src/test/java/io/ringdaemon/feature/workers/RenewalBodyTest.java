@@ -29,13 +29,13 @@ class RenewalBodyTest {
       quoteCharacter = '`',
       textBlock =
           """
-      'port': 9000                       | 192.0.2.1:9000
-      'port': '9000'                     | 192.0.2.1:9000
-      'port': null, 'address': ''        | ``
-      'address': 'web'                   | web
-      'address': '0.0.0.0', 'port': 80   | 0.0.0.0:80
-      'address': '[::1]', 'port': 80     | [::1]:80
-      """)
+          'port': 9000                       | 192.0.2.1:9000
+          'port': '9000'                     | 192.0.2.1:9000
+          'port': null, 'address': ''        | ``
+          'address': 'web'                   | web
+          'address': '0.0.0.0', 'port': 80   | 0.0.0.0:80
+          'address': '[::1]', 'port': 80     | [::1]:80
+          """)
   void anAddressIsAccepted(String fields, String address) {
     assertThat(read(new PoolWorkers(), fields).getWorker().getAddress()).isEqualTo(address);
   }
@@ -46,15 +46,15 @@ class RenewalBodyTest {
       quoteCharacter = '`',
       textBlock =
           """
-      'address': 'web:80'                | give the port in
-      'port': 0                          | from 1 to 65535
-      'port': 80.5                       | from 1 to 65535
-      'max': '3'                         | a whole number
-      'seen': -1                         | isn't negative
-      'lease': [5]                       | from 5s to 10m
-      'instance': 'a'                    | Unknown field
-      'fallback': 'host-1'               | of the last answer
-      """)
+          'address': 'web:80'                | give the port in
+          'port': 0                          | from 1 to 65535
+          'port': 80.5                       | from 1 to 65535
+          'max': '3'                         | a whole number
+          'seen': -1                         | isn't negative
+          'lease': [5]                       | from 5s to 10m
+          'instance': 'a'                    | Unknown field
+          'fallback': 'host-1'               | of the last answer
+          """)
   void aRefusalSaysWhatToUse(String fields, String message) {
     assertThatThrownBy(() -> read(new PoolWorkers(), fields)).hasMessageContaining(message);
   }

@@ -222,23 +222,22 @@ public final class StoreBench {
       long sequence = round + 2L;
       wanted[0] = sequence;
       one.loop()
-          .execute(
-              () -> {
-                sent[0] = System.nanoTime();
-                one.store()
-                    .cas(
-                        KEY,
-                        ring ->
-                            ring.with(
-                                ring.entry("i-0")
-                                    .orElseThrow()
-                                    .withTimestamp(
-                                        ring.timestampFor("i-0", one.world().now()), sequence)
-                                    .withState(
-                                        sequence % 2 == 0
-                                            ? InstanceState.ACTIVE
-                                            : InstanceState.LEAVING)));
-              });
+          .execute(() -> {
+            sent[0] = System.nanoTime();
+            one.store()
+                .cas(
+                    KEY,
+                    ring ->
+                        ring.with(
+                            ring.entry("i-0")
+                                .orElseThrow()
+                                .withTimestamp(
+                                    ring.timestampFor("i-0", one.world().now()), sequence)
+                                .withState(
+                                    sequence % 2 == 0
+                                        ? InstanceState.ACTIVE
+                                        : InstanceState.LEAVING)));
+          });
       if (!seen[0].await(60, TimeUnit.SECONDS)) {
         throw new AssertionError(what + ": round " + round + " was never seen");
       }
@@ -330,9 +329,8 @@ public final class StoreBench {
         "A ring of %d x %d tokens in %s, %d clients, heartbeats each %d s, a second:"
             .formatted(count, ring.numTokens(), kind, clients, ring.heartbeatPeriod().toSeconds()));
     counts(kind, metrics, page, counters)
-        .forEach(
-            (name, after) ->
-                System.out.printf("  %-24s %12.1f%n", name, (after - before.get(name)) / seconds));
+        .forEach((name, after) ->
+            System.out.printf("  %-24s %12.1f%n", name, (after - before.get(name)) / seconds));
     Node first = nodes.get(0);
     RingDesc stored =
         CompletableFuture.supplyAsync(() -> first.store().get(KEY), first.loop()).join();

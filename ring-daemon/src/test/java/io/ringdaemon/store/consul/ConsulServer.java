@@ -69,11 +69,10 @@ public final class ConsulServer extends RealServer {
   /** Where programs that tests talk to are built once, outside the checkout. */
   private static Optional<String> consul() {
     return program("consul")
-        .or(
-            () ->
-                Optional.of(partners().resolve("consul"))
-                    .filter(Files::isExecutable)
-                    .map(Path::toString));
+        .or(() ->
+            Optional.of(partners().resolve("consul"))
+                .filter(Files::isExecutable)
+                .map(Path::toString));
   }
 
   private static Path partners() {

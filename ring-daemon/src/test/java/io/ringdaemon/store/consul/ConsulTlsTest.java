@@ -90,12 +90,10 @@ class ConsulTlsTest {
         RealClient misnamed = client(consul.port(), tls(cert, key, cert, "", false))) {
       RealClient.until("it is well", () -> right.store().trouble(KEY.name()).isEmpty());
       right
-          .on(
-              () ->
-                  right
-                      .store()
-                      .cas(
-                          KEY, ring -> ring.with(InstanceDesc.of("a", "", "").withTimestamp(1, 1))))
+          .on(() ->
+              right
+                  .store()
+                  .cas(KEY, ring -> ring.with(InstanceDesc.of("a", "", "").withTimestamp(1, 1))))
           .toCompletableFuture()
           .get(30, TimeUnit.SECONDS);
       RealClient.until("it is well", () -> careless.store().trouble(KEY.name()).isEmpty());

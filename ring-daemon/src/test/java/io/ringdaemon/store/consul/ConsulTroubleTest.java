@@ -107,10 +107,9 @@ class ConsulTroubleTest extends StoreTroubleContract {
                 blind.readTogether(List.of(KEY.name())),
                 blind.hasRevision(KEY.name(), 1));
         assertThat(reads)
-            .allSatisfy(
-                read ->
-                    assertThatThrownBy(read.toCompletableFuture()::join)
-                        .hasMessageContaining("Permission denied"));
+            .allSatisfy(read ->
+                assertThatThrownBy(read.toCompletableFuture()::join)
+                    .hasMessageContaining("Permission denied"));
       }
     }
   }

@@ -98,13 +98,12 @@ final class FakeConsul implements AutoCloseable {
     return request
         .reader()
         .read()
-        .thenApply(
-            body -> {
-              String answer = answer(request.method(), url, body.array());
-              int status = answer.equals("failed") ? 500 : answer.isEmpty() ? 404 : 200;
-              return Response.json(status, answer)
-                  .with("X-Consul-Index", Long.toString(Math.max(1, revision)));
-            });
+        .thenApply(body -> {
+          String answer = answer(request.method(), url, body.array());
+          int status = answer.equals("failed") ? 500 : answer.isEmpty() ? 404 : 200;
+          return Response.json(status, answer)
+              .with("X-Consul-Index", Long.toString(Math.max(1, revision)));
+        });
   }
 
   /** Empty: status 404. */

@@ -107,15 +107,14 @@ class MultiKvStoreTest extends KvStoreContract {
 
   private void put(KvStore store, String id) {
     client
-        .<CompletionStage<RingDesc>>on(
-            () ->
-                store.cas(
-                    KEY,
-                    ring ->
-                        ring.with(
-                            InstanceDesc.of(id, id + ":80", "")
-                                .withState(InstanceState.ACTIVE)
-                                .withTimestamp(ring.timestampFor(id, client.world().now()), 1))))
+        .<CompletionStage<RingDesc>>on(() ->
+            store.cas(
+                KEY,
+                ring ->
+                    ring.with(
+                        InstanceDesc.of(id, id + ":80", "")
+                            .withState(InstanceState.ACTIVE)
+                            .withTimestamp(ring.timestampFor(id, client.world().now()), 1))))
         .toCompletableFuture()
         .join();
   }

@@ -117,9 +117,8 @@ final class AntiEntropy {
     List<Stamps> recent = new ArrayList<>();
     recentChanges
         .recent(at.now())
-        .forEach(
-            (key, ids) ->
-                slots.named(key).ifPresent(slot -> recent.add(DigestMessages.stampsOf(slot, ids))));
+        .forEach((key, ids) ->
+            slots.named(key).ifPresent(slot -> recent.add(DigestMessages.stampsOf(slot, ids))));
     return List.of(summary(from, recent, at.nanos()));
   }
 

@@ -87,14 +87,13 @@ final class Beacons {
   List<Beacon> toSend(List<String> names, long nanos) {
     return names.stream()
         .flatMap(name -> Optional.ofNullable(newest.get(name)).stream())
-        .map(
-            received ->
-                new Beacon(
-                    received.beacon.node(),
-                    received.beacon.life(),
-                    received.beacon.sequence(),
-                    received.beacon.ageMicros()
-                        + TimeUnit.NANOSECONDS.toMicros(nanos - received.arrivedAt)))
+        .map(received ->
+            new Beacon(
+                received.beacon.node(),
+                received.beacon.life(),
+                received.beacon.sequence(),
+                received.beacon.ageMicros()
+                    + TimeUnit.NANOSECONDS.toMicros(nanos - received.arrivedAt)))
         .filter(beacon -> beacon.ageMicros() <= OLDEST_MICROS)
         .toList();
   }

@@ -32,12 +32,11 @@ final class RecentChanges {
   /** Ids by key. If the clock was set, some ids may be missing or too old, which does no harm. */
   Map<String, List<String>> recent(Instant now) {
     Map<String, List<String>> byKey = new TreeMap<>();
-    changed.forEach(
-        (name, at) -> {
-          if (Duration.between(at, now).abs().compareTo(MAX_AGE) < 0) {
-            byKey.computeIfAbsent(name.key(), key -> new ArrayList<>()).add(name.id());
-          }
-        });
+    changed.forEach((name, at) -> {
+      if (Duration.between(at, now).abs().compareTo(MAX_AGE) < 0) {
+        byKey.computeIfAbsent(name.key(), key -> new ArrayList<>()).add(name.id());
+      }
+    });
     return byKey;
   }
 }

@@ -117,12 +117,11 @@ public final class Replica {
     List<String> written = new ArrayList<>();
     update
         .value()
-        .eachEntry(
-            (id, timestamp, hash) -> {
-              if (timestamp >= generation / 1_000) {
-                written.add(id);
-              }
-            });
+        .eachEntry((id, timestamp, hash) -> {
+          if (timestamp >= generation / 1_000) {
+            written.add(id);
+          }
+        });
     return new Update<>(update.key(), generation, update.value().only(written));
   }
 
@@ -295,12 +294,11 @@ public final class Replica {
   private void onBeacon(NodeLife from, Beacon beacon, long nanos, List<Directive> todo) {
     beacons
         .receive(beacon, antiEntropy.oneWay(from), nanos)
-        .ifPresent(
-            name -> {
-              changes.add(Beacons.KEY, List.of(name), false);
-              todo.add(new Delayed(beacons.age(name)));
-              todo.add(new BroadcastSoon());
-            });
+        .ifPresent(name -> {
+          changes.add(Beacons.KEY, List.of(name), false);
+          todo.add(new Delayed(beacons.age(name)));
+          todo.add(new BroadcastSoon());
+        });
   }
 
   /** Sends a beacon with a local change, unless this node has seen a beacon recently. */

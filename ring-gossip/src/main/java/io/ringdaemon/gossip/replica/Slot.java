@@ -149,13 +149,12 @@ final class Slot<V extends Mergeable<V>> {
   Map<Integer, List<Stamp>> stamps(int bits, List<Integer> buckets) {
     Map<Integer, List<Stamp>> stamps = new HashMap<>();
     buckets.forEach(bucket -> stamps.put(bucket, new ArrayList<>()));
-    value.eachEntry(
-        (id, timestamp, hash) -> {
-          List<Stamp> inBucket = stamps.get(Digests.bucket(id, bits));
-          if (inBucket != null) {
-            inBucket.add(new Stamp(id, timestamp, hash));
-          }
-        });
+    value.eachEntry((id, timestamp, hash) -> {
+      List<Stamp> inBucket = stamps.get(Digests.bucket(id, bits));
+      if (inBucket != null) {
+        inBucket.add(new Stamp(id, timestamp, hash));
+      }
+    });
     return stamps;
   }
 

@@ -169,14 +169,13 @@ final class Slots {
     checked
         .merged()
         .change()
-        .ifPresent(
-            change -> {
-              slot.set(checked.merged().value(), now);
-              changed.addAll(change.content());
-              if (expires(update, now)) {
-                dropExpired(slot, before, changed, now);
-              }
-            });
+        .ifPresent(change -> {
+          slot.set(checked.merged().value(), now);
+          changed.addAll(change.content());
+          if (expires(update, now)) {
+            dropExpired(slot, before, changed, now);
+          }
+        });
     return new Merged(changed, checked.refused());
   }
 
@@ -246,12 +245,11 @@ final class Slots {
   private static LongStream tombstoneDates(Slot<?> slot) {
     LongStream.Builder dates = LongStream.builder();
     slot.value()
-        .eachEntry(
-            (id, timestamp, hash) -> {
-              if (slot.value().only(List.of(id)).tombstones() > 0) {
-                dates.add(timestamp);
-              }
-            });
+        .eachEntry((id, timestamp, hash) -> {
+          if (slot.value().only(List.of(id)).tombstones() > 0) {
+            dates.add(timestamp);
+          }
+        });
     return dates.build();
   }
 

@@ -121,11 +121,10 @@ final class ExchangeMonitor {
    * them, so the others get more time too.
    */
   void onDownload() {
-    open.forEach(
-        (peer, attempts) -> {
-          attempts.timer.cancel();
-          await(peer, attempts);
-        });
+    open.forEach((peer, attempts) -> {
+      attempts.timer.cancel();
+      await(peer, attempts);
+    });
   }
 
   private void await(NodeLife peer, Attempts attempts) {

@@ -272,17 +272,16 @@ final class MeshLiveness implements Liveness {
     }
     reported.forEach(reports::putIfAbsent);
     List<Gone> found = new ArrayList<>();
-    reports.forEach(
-        (id, report) -> {
-          if (found.size() < MAX && !replaced(id)) {
-            found.add(
-                new Gone(
-                    id.name(),
-                    id.life(),
-                    report.state() == State.LEFT,
-                    Math.max(0, Duration.between(report.since(), world.now()).toMillis())));
-          }
-        });
+    reports.forEach((id, report) -> {
+      if (found.size() < MAX && !replaced(id)) {
+        found.add(
+            new Gone(
+                id.name(),
+                id.life(),
+                report.state() == State.LEFT,
+                Math.max(0, Duration.between(report.since(), world.now()).toMillis())));
+      }
+    });
     return found;
   }
 

@@ -126,9 +126,8 @@ final class OtherPrograms {
     received.value().content().forEach(missing::remove);
     Map<Long, List<String>> byTimestamp = new TreeMap<>();
     held.only(List.copyOf(missing))
-        .eachEntry(
-            (id, timestamp, hash) ->
-                byTimestamp.computeIfAbsent(timestamp, any -> new ArrayList<>()).add(id));
+        .eachEntry((id, timestamp, hash) ->
+            byTimestamp.computeIfAbsent(timestamp, any -> new ArrayList<>()).add(id));
     byTimestamp.keySet().removeIf(at -> !RepeatedRemovals.mayBeForgotten(at, world.now()));
     V value = received.value();
     for (Map.Entry<Long, List<String>> removed : byTimestamp.entrySet()) {

@@ -40,13 +40,12 @@ final class RepeatedRemovals {
   <V extends Mergeable<V>> List<String> onLocalChange(Key<V> key, V before, V after) {
     List<String> ids = new ArrayList<>();
     if (key.codec().quota() == Quota.CLUSTER && after.tombstones() > before.tombstones()) {
-      before.eachEntry(
-          (id, timestamp, hash) -> {
-            if (isRemoved(after, id) && !isRemoved(before, id)) {
-              removed.put(new Name(key.name(), id), timestamp);
-              ids.add(id);
-            }
-          });
+      before.eachEntry((id, timestamp, hash) -> {
+        if (isRemoved(after, id) && !isRemoved(before, id)) {
+          removed.put(new Name(key.name(), id), timestamp);
+          ids.add(id);
+        }
+      });
     }
     return ids;
   }
@@ -57,16 +56,12 @@ final class RepeatedRemovals {
   <V extends Mergeable<V>> List<String> broughtBack(Key<V> key, V received, V held) {
     List<String> ids = new ArrayList<>();
     if (!removed.isEmpty()) {
-      received.eachEntry(
-          (id, timestamp, hash) -> {
-            Long last = removed.get(new Name(key.name(), id));
-            if (last != null
-                && timestamp <= last
-                && !isRemoved(received, id)
-                && isRemoved(held, id)) {
-              ids.add(id);
-            }
-          });
+      received.eachEntry((id, timestamp, hash) -> {
+        Long last = removed.get(new Name(key.name(), id));
+        if (last != null && timestamp <= last && !isRemoved(received, id) && isRemoved(held, id)) {
+          ids.add(id);
+        }
+      });
     }
     return ids;
   }

@@ -46,9 +46,8 @@ final class RestartAges {
             .all()
             .flatMap(update -> update.value().restarts().values().stream())
             .distinct()
-            .flatMap(
-                process ->
-                    of(process, nanos).map(age -> new RestartAge(process, age.toMillis())).stream())
+            .flatMap(process ->
+                of(process, nanos).map(age -> new RestartAge(process, age.toMillis())).stream())
             .toList();
     return new Updates(message.updates(), message.beacons(), ages, message.abridged());
   }

@@ -89,12 +89,11 @@ final class Routing {
 
   private Map<String, List<NodeLife>> bridges() {
     Map<String, List<NodeLife>> byZone = new TreeMap<>();
-    zones.forEach(
-        (peer, zone) -> {
-          if (!zone.isEmpty()) {
-            byZone.computeIfAbsent(zone, key -> new ArrayList<>()).add(peer);
-          }
-        });
+    zones.forEach((peer, zone) -> {
+      if (!zone.isEmpty()) {
+        byZone.computeIfAbsent(zone, key -> new ArrayList<>()).add(peer);
+      }
+    });
     byZone.computeIfAbsent(options.zone(), key -> new ArrayList<>()).add(mesh.self().id());
     byZone.replaceAll((zone, peers) -> peers.stream().sorted().limit(BRIDGES).toList());
     return byZone;

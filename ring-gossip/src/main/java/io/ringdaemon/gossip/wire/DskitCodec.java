@@ -167,12 +167,11 @@ public final class DskitCodec {
             .filter(codec -> codec.id().equals(pair.getCodec()))
             .findFirst()
             .map(codec -> whole(name, codec, opened(pair, left)));
-    return whole.or(
-        () ->
-            separate.stream()
-                .filter(codec -> codec.id().equals(pair.getCodec()))
-                .findFirst()
-                .map(codec -> entry(name, codec, opened(pair, left))));
+    return whole.or(() ->
+        separate.stream()
+            .filter(codec -> codec.id().equals(pair.getCodec()))
+            .findFirst()
+            .map(codec -> entry(name, codec, opened(pair, left))));
   }
 
   private static <V extends Mergeable<V>> Update<V> deletion(

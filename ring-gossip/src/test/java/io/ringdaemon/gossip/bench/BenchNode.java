@@ -88,11 +88,10 @@ final class BenchNode implements AutoCloseable {
                 null,
                 metrics,
                 event -> {}));
-    loop.execute(
-        () -> {
-          store.listenToLiveness(member::refresh);
-          store.start().thenRun(member::start);
-        });
+    loop.execute(() -> {
+      store.listenToLiveness(member::refresh);
+      store.start().thenRun(member::start);
+    });
   }
 
   String address() throws InterruptedException {

@@ -263,11 +263,10 @@ public final class FakeHosts {
   /** Each host pings a random peer, and after a change compares four times with one. One is hit. */
   private void everyPingInterval() {
     liveDaemons()
-        .forEach(
-            it ->
-                Optional.of(any())
-                    .filter(FakeHost::hasMet)
-                    .ifPresent(host -> host.turnTo(it.getMember().getAddress()).ping()));
+        .forEach(it ->
+            Optional.of(any())
+                .filter(FakeHost::hasMet)
+                .ifPresent(host -> host.turnTo(it.getMember().getAddress()).ping()));
     comparing = pingIntervals++ % 4 == 0 ? world.chance().nextInt(hosts.size()) : comparing;
     FakeHost host = hosts.get(comparing);
     if (host.hasMet() && world.nanoTime() - changedAt < COMPARE_AFTER_CHANGE.toNanos()) {
@@ -328,13 +327,12 @@ public final class FakeHosts {
 
   /** A message to this daemon has failed. Any thread. */
   void suspect(String address) {
-    loop.execute(
-        () ->
-            liveDaemons()
-                .filter(it -> it.getMember().getAddress().equals(address))
-                .findAny()
-                .ifPresent(
-                    it -> onRecord(it.toBuilder().setStatus(SwimRecord.Status.SUSPECT).build())));
+    loop.execute(() ->
+        liveDaemons()
+            .filter(it -> it.getMember().getAddress().equals(address))
+            .findAny()
+            .ifPresent(
+                it -> onRecord(it.toBuilder().setStatus(SwimRecord.Status.SUSPECT).build())));
   }
 
   private void spread(SwimRecord ofDaemon) {
@@ -362,11 +360,10 @@ public final class FakeHosts {
   /** As docs/dev/formats.md defines {@code members_digest}. */
   long digest() {
     return table().getRecordsList().stream()
-        .mapToLong(
-            record ->
-                Hashes.mixed(
-                    Hashes.fnv64(record.getMember().getId().getBytes(StandardCharsets.UTF_8))
-                        + record.getIncarnation()))
+        .mapToLong(record ->
+            Hashes.mixed(
+                Hashes.fnv64(record.getMember().getId().getBytes(StandardCharsets.UTF_8))
+                    + record.getIncarnation()))
         .sum();
   }
 

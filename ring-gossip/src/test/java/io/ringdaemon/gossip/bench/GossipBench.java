@@ -154,10 +154,8 @@ public final class GossipBench {
             List<InstanceDesc> entries = new ArrayList<>();
             refills[0]++;
             many.entries()
-                .forEach(
-                    entry ->
-                        entries.add(
-                            entry.withTimestamp(entry.timestamp() + refills[0], refills[0])));
+                .forEach(entry ->
+                    entries.add(entry.withTimestamp(entry.timestamp() + refills[0], refills[0])));
             full.onMessage(
                 A,
                 new Message.Updates(

@@ -109,12 +109,11 @@ public final class MeshBench {
     boolean on = flags.merge(origin.name, true, (was, any) -> !was);
     Round next = new Round(origin.name, on);
     nodes.stream().filter(node -> node != origin).forEach(node -> next.missing.add(node.name));
-    origin.loop.execute(
-        () -> {
-          next.began = System.nanoTime();
-          round = next;
-          origin.readOnly(on);
-        });
+    origin.loop.execute(() -> {
+      next.began = System.nanoTime();
+      round = next;
+      origin.readOnly(on);
+    });
     return next;
   }
 
@@ -188,14 +187,13 @@ public final class MeshBench {
       System.out.printf(
           "  %s: %,.0f in our own frames, %,.0f of the mesh itself", what, own() / by, mesh / by);
       System.out.println(lo == 0 ? "" : String.format(", %,.0f at the interface", lo / by));
-      bytes.forEach(
-          (kind, sum) -> {
-            if (messages.get(kind) / by >= 0.01) {
-              System.out.printf(
-                  "    %-14s %,10.1f bytes in %8.2f messages%n",
-                  kind, sum / by, messages.get(kind) / by);
-            }
-          });
+      bytes.forEach((kind, sum) -> {
+        if (messages.get(kind) / by >= 0.01) {
+          System.out.printf(
+              "    %-14s %,10.1f bytes in %8.2f messages%n",
+              kind, sum / by, messages.get(kind) / by);
+        }
+      });
     }
   }
 

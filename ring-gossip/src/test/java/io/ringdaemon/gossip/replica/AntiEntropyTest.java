@@ -479,12 +479,9 @@ class AntiEntropyTest {
               net.now);
       case 5, 6, 7, 8, 9 ->
           ring.instance(id)
-              .ifPresent(
-                  held ->
-                      replica.onLocalUpdate(
-                          RING,
-                          ring.with(held.withTimestamp(timestamp, chance.nextInt(5))),
-                          net.now));
+              .ifPresent(held ->
+                  replica.onLocalUpdate(
+                      RING, ring.with(held.withTimestamp(timestamp, chance.nextInt(5))), net.now));
       default ->
           replica.onLocalUpdate(
               RING,
@@ -509,11 +506,10 @@ class AntiEntropyTest {
     List<byte[]> seen = new ArrayList<>();
     net.exchange("a", "b");
     net.exchange("b", "a");
-    net.settle(
-        envelope -> {
-          seen.add(envelope.bytes());
-          return true;
-        });
+    net.settle(envelope -> {
+      seen.add(envelope.bytes());
+      return true;
+    });
     RingDesc before = a.get(RING);
     int answered = 0;
     for (int i = 0; i < 20_000; i++) {

@@ -77,17 +77,16 @@ final class AcknowledgedChanges {
     List<String> ghosts = IntStream.range(0, GHOSTS).mapToObj(i -> "ghost-" + i).toList();
     ghosts.forEach(sim.absences()::removedOnPurpose);
     sim.node(names.get(0))
-        .write(
-            ring -> {
-              for (String ghost : ghosts) {
-                ring =
-                    ring.with(
-                        InstanceDesc.of(ghost, "10.0.0.1:80", "")
-                            .withState(InstanceState.ACTIVE)
-                            .withTimestamp(now, 0));
-              }
-              return ring;
-            });
+        .write(ring -> {
+          for (String ghost : ghosts) {
+            ring =
+                ring.with(
+                    InstanceDesc.of(ghost, "10.0.0.1:80", "")
+                        .withState(InstanceState.ACTIVE)
+                        .withTimestamp(now, 0));
+          }
+          return ring;
+        });
     sim.runUntil(
         Duration.ofSeconds(20),
         "all see the ghosts",
@@ -166,15 +165,13 @@ final class AcknowledgedChanges {
   private void ask(SimNode node, Change change, String what, Consumer<Result<Effect>> answered) {
     sim.tell(node + " " + what);
     node.loop()
-        .execute(
-            () ->
-                node.member()
-                    .change(change, "", List.of(), "test")
-                    .thenAccept(
-                        result -> {
-                          sim.tell(node + " " + what + ": " + result.outcome());
-                          answered.accept(result);
-                        }));
+        .execute(() ->
+            node.member()
+                .change(change, "", List.of(), "test")
+                .thenAccept(result -> {
+                  sim.tell(node + " " + what + ": " + result.outcome());
+                  answered.accept(result);
+                }));
   }
 
   private void forget(SimNode node, String id) {
@@ -185,27 +182,25 @@ final class AcknowledgedChanges {
   private void forgotten(Result<Effect> result) {
     result
         .effect()
-        .ifPresent(
-            effect -> {
-              forgotten.addAll(effect.forgotten());
-              forgotten.addAll(effect.absent());
-            });
+        .ifPresent(effect -> {
+          forgotten.addAll(effect.forgotten());
+          forgotten.addAll(effect.absent());
+        });
   }
 
   private void resign(SimNode node) {
     node.leadership()
         .leaderAt(sim.time().nanoTime())
-        .ifPresent(
-            leader ->
-                ask(
-                    node,
-                    new Change.Resign(leader.instanceId(), leader.epoch()),
-                    "has " + leader + " resign",
-                    result -> {
-                      if (result.outcome() == Result.Outcome.DONE) {
-                        resigned.add(new Resigned(leader.instanceId(), leader.epoch()));
-                      }
-                    }));
+        .ifPresent(leader ->
+            ask(
+                node,
+                new Change.Resign(leader.instanceId(), leader.epoch()),
+                "has " + leader + " resign",
+                result -> {
+                  if (result.outcome() == Result.Outcome.DONE) {
+                    resigned.add(new Resigned(leader.instanceId(), leader.epoch()));
+                  }
+                }));
   }
 
   private void readOnly(SimNode node, String instance, boolean on) {
@@ -243,10 +238,9 @@ final class AcknowledgedChanges {
           .leaderAt(sim.time().nanoTime())
           .map(leader -> new Resigned(leader.instanceId(), leader.epoch()))
           .filter(resigned::contains)
-          .ifPresent(
-              leader -> {
-                throw new AssertionError(leader + ", and " + node + " sees it lead");
-              });
+          .ifPresent(leader -> {
+            throw new AssertionError(leader + ", and " + node + " sees it lead");
+          });
     }
     SimNode first = sim.running().get(0);
     IntStream.range(0, GHOSTS)
@@ -267,11 +261,9 @@ final class AcknowledgedChanges {
     boolean explained =
         all.stream()
             .filter(flag -> flag.on == on && !flag.refused)
-            .anyMatch(
-                flag ->
-                    all.stream()
-                        .noneMatch(
-                            later -> later.done && later.on != on && later.asked > flag.ended));
+            .anyMatch(flag ->
+                all.stream()
+                    .noneMatch(later -> later.done && later.on != on && later.asked > flag.ended));
     if (!explained) {
       throw new AssertionError(
           "%s shows %s read-only %s, but%n%s".formatted(node, instance, on, all));

@@ -110,16 +110,15 @@ record BrokenPathStory(BrokenPaths paths, boolean early, boolean oneWay, boolean
     SimNode leader = sim.node(sim.agreedLeader().orElseThrow());
     long epoch = leader.leadership().epoch();
     Runnable endCheck =
-        sim.afterEachEvent(
-            node -> {
-              if (node.leads() != node.equals(leader) || node.leadership().epoch() != epoch) {
-                throw new AssertionError("the lead has changed at " + node);
-              }
-              if (node.ring().instances().stream().filter(it -> it.health().healthy()).count()
-                  != healthy) {
-                throw new AssertionError("keys have moved at " + node);
-              }
-            });
+        sim.afterEachEvent(node -> {
+          if (node.leads() != node.equals(leader) || node.leadership().epoch() != epoch) {
+            throw new AssertionError("the lead has changed at " + node);
+          }
+          if (node.ring().instances().stream().filter(it -> it.health().healthy()).count()
+              != healthy) {
+            throw new AssertionError("keys have moved at " + node);
+          }
+        });
     sim.runFor(REST);
     endCheck.run();
   }
@@ -147,11 +146,10 @@ record BrokenPathStory(BrokenPaths paths, boolean early, boolean oneWay, boolean
     List<Result.Outcome> outcomes = new ArrayList<>();
     Change change = new Change.SetReadOnly(node.name(), false);
     node.loop()
-        .execute(
-            () ->
-                node.member()
-                    .change(change, "", List.of(), "test")
-                    .thenAccept(result -> outcomes.add(result.outcome())));
+        .execute(() ->
+            node.member()
+                .change(change, "", List.of(), "test")
+                .thenAccept(result -> outcomes.add(result.outcome())));
     sim.runFor(Duration.ofMillis(200));
     assertThat(outcomes).as("a change at %s", node).containsExactly(Result.Outcome.DONE);
   }

@@ -37,11 +37,10 @@ class BrokenPathsTest {
   @MethodSource("stories")
   void allNodesKeepOneRingAndOneLeader(BrokenPathStory story) {
     Simulation sim = simulationOf(story);
-    sim.watched(
-        () -> {
-          story.play(sim);
-          return sim;
-        });
+    sim.watched(() -> {
+      story.play(sim);
+      return sim;
+    });
   }
 
   /** The ends hear of each other only through a helper's helper, and reach too few to be useful. */

@@ -50,21 +50,20 @@ class ChangesTest {
     SimNode node = sim.running().get(0);
     long now = sim.time().now().getEpochSecond();
     node.loop()
-        .execute(
-            () ->
-                node.store()
-                    .cas(
-                        RING,
-                        ring -> {
-                          List<InstanceDesc> all = new ArrayList<>(ring.entries());
-                          for (int i = 0; i < count; i++) {
-                            all.add(
-                                InstanceDesc.of("foreign-%04d".formatted(i), "10.0.0.1:80", "")
-                                    .withState(InstanceState.ACTIVE)
-                                    .withTimestamp(now, 0));
-                          }
-                          return RingDesc.of(all);
-                        }));
+        .execute(() ->
+            node.store()
+                .cas(
+                    RING,
+                    ring -> {
+                      List<InstanceDesc> all = new ArrayList<>(ring.entries());
+                      for (int i = 0; i < count; i++) {
+                        all.add(
+                            InstanceDesc.of("foreign-%04d".formatted(i), "10.0.0.1:80", "")
+                                .withState(InstanceState.ACTIVE)
+                                .withTimestamp(now, 0));
+                      }
+                      return RingDesc.of(all);
+                    }));
     sim.runUntil(
         LATER,
         "all see the foreign instances",
@@ -97,16 +96,14 @@ class ChangesTest {
       SimNode asked = node;
       asked
           .loop()
-          .execute(
-              () ->
-                  asked
-                      .member()
-                      .forget(List.of(id(number)), false, "test")
-                      .thenAccept(
-                          result -> {
-                            assertThat(asked.sees(id(number))).isFalse();
-                            results.put(number, result);
-                          }));
+          .execute(() ->
+              asked
+                  .member()
+                  .forget(List.of(id(number)), false, "test")
+                  .thenAccept(result -> {
+                    assertThat(asked.sees(id(number))).isFalse();
+                    results.put(number, result);
+                  }));
     }
     if (kill) {
       sim.time().runFor(Duration.ofMillis(10 + seed % 100));
@@ -143,18 +140,17 @@ class ChangesTest {
       RingMember member = node.member();
       member
           .change(new Change.SetReadOnly(instance, !on), "", List.of(ring.version()), "test")
-          .thenAccept(
-              result -> {
-                assertThat(result.outcome()).isNotEqualTo(Result.Outcome.REFUSED);
-                if (result.outcome() == Result.Outcome.DONE) {
-                  left--;
-                  flips++;
-                }
-                if (left > 0) {
-                  Duration pause = Duration.ofMillis(5 + node.loop().world().chance().nextInt(50));
-                  node.loop().after(pause, this::flip);
-                }
-              });
+          .thenAccept(result -> {
+            assertThat(result.outcome()).isNotEqualTo(Result.Outcome.REFUSED);
+            if (result.outcome() == Result.Outcome.DONE) {
+              left--;
+              flips++;
+            }
+            if (left > 0) {
+              Duration pause = Duration.ofMillis(5 + node.loop().world().chance().nextInt(50));
+              node.loop().after(pause, this::flip);
+            }
+          });
     }
   }
 
@@ -201,12 +197,11 @@ class ChangesTest {
     List<Result<Effect>> results = new ArrayList<>();
     other
         .loop()
-        .execute(
-            () ->
-                other
-                    .member()
-                    .change(new Change.SetReadOnly(other.name(), true), "", List.of(), "test")
-                    .thenAccept(results::add));
+        .execute(() ->
+            other
+                .member()
+                .change(new Change.SetReadOnly(other.name(), true), "", List.of(), "test")
+                .thenAccept(results::add));
     Duration took =
         sim.runUntil(Duration.ofSeconds(3), "the change is answered", () -> !results.isEmpty());
     assertThat(took).isBetween(Duration.ofMillis(950), Duration.ofMillis(1_300));

@@ -185,11 +185,10 @@ public final class Disk {
 
       @Override
       public CompletionStage<Void> save(SavedInstance saved) {
-        return write(
-            () -> {
-              tokens = Optional.of(saved.tokens());
-              readOnly = saved.readOnly();
-            });
+        return write(() -> {
+          tokens = Optional.of(saved.tokens());
+          readOnly = saved.readOnly();
+        });
       }
     };
   }

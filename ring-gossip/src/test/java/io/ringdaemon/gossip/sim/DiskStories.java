@@ -169,13 +169,12 @@ final class DiskStories {
     assertThat(job(second, Verb.REMOVE)).isTrue();
     confirm(() -> pool.submit(second, PoolRequest.newBuilder().setRemove(true)));
     sim.runFor(A_WHILE);
-    confirm(
-        () ->
-            pool.submit(
-                second,
-                PoolRequest.newBuilder()
-                    .setPool("later")
-                    .setEdit(PoolEdit.newBuilder().addItems("door"))));
+    confirm(() ->
+        pool.submit(
+            second,
+            PoolRequest.newBuilder()
+                .setPool("later")
+                .setEdit(PoolEdit.newBuilder().addItems("door"))));
     confirm(() -> pool.submit(second, PoolRequest.newBuilder().setPool("later").setRemove(true)));
     sim.runFor(A_WHILE);
 

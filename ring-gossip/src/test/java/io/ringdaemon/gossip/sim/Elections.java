@@ -132,13 +132,12 @@ final class Elections {
   private static Duration longestGap(Simulation sim, Runnable piece) {
     long[] longest = {0};
     long[] since = {sim.time().nanoTime()};
-    sim.always(
-        () -> {
-          if (!sim.leading().isEmpty()) {
-            since[0] = sim.time().nanoTime();
-          }
-          longest[0] = Math.max(longest[0], sim.time().nanoTime() - since[0]);
-        });
+    sim.always(() -> {
+      if (!sim.leading().isEmpty()) {
+        since[0] = sim.time().nanoTime();
+      }
+      longest[0] = Math.max(longest[0], sim.time().nanoTime() - since[0]);
+    });
     piece.run();
     return Duration.ofNanos(longest[0]);
   }
@@ -259,10 +258,9 @@ final class Elections {
     assertThat(claims(sim, () -> sim.runFor(MINUTE))).isZero();
     long policies = Policy.used(sim.node("n-0").ring()).size();
     assertThat(sim.running())
-        .allMatch(
-            node ->
-                node.member().alerts().stream().anyMatch(alert -> alert.contains("policies differ"))
-                    == policies > 1);
+        .allMatch(node ->
+            node.member().alerts().stream().anyMatch(alert -> alert.contains("policies differ"))
+                == policies > 1);
     sim.endsWell();
   }
 }

@@ -58,19 +58,18 @@ public final class Figures {
   private void watch(String name) {
     SimNode node = sim.node(name);
     node.loop()
-        .enter(
-            () ->
-                node.store()
-                    .watch(
-                        SimNode.RING,
-                        ring -> {
-                          if (missing.contains(name)
-                              && ring.entry(changed)
-                                  .filter(entry -> entry.readOnly().on() == on)
-                                  .isPresent()) {
-                            missing.remove(name);
-                          }
-                        }));
+        .enter(() ->
+            node.store()
+                .watch(
+                    SimNode.RING,
+                    ring -> {
+                      if (missing.contains(name)
+                          && ring.entry(changed)
+                              .filter(entry -> entry.readOnly().on() == on)
+                              .isPresent()) {
+                        missing.remove(name);
+                      }
+                    }));
   }
 
   private void measure(String what, int changes, boolean restarts) {

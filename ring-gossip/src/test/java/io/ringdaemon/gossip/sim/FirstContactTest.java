@@ -20,13 +20,10 @@ class FirstContactTest {
     CompletableFuture<RingDesc> atContact = new CompletableFuture<>();
     sim.runUntil(Duration.ofSeconds(1), "it runs", () -> node.store() != null);
     node.loop()
-        .enter(
-            () -> {
-              node.store().watch(SimNode.RING, seen::add);
-              node.store()
-                  .firstContact()
-                  .thenRun(() -> atContact.complete(seen.get(seen.size() - 1)));
-            });
+        .enter(() -> {
+          node.store().watch(SimNode.RING, seen::add);
+          node.store().firstContact().thenRun(() -> atContact.complete(seen.get(seen.size() - 1)));
+        });
     assertThat(atContact).isNotDone();
     sim.runUntil(Duration.ofMinutes(1), "the first contact", atContact::isDone);
     assertThat(atContact.join().instance("old")).isPresent();

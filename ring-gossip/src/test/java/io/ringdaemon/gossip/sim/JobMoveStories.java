@@ -212,10 +212,9 @@ final class JobMoveStories {
 
     assertThat(turns.get("after")).hasSize(1);
     assertThat(sim.running())
-        .allMatch(
-            it ->
-                it.jobs().servicesWaitUntil().isPresent()
-                    && it.jobs().table().job("slow-2").getRemoved());
+        .allMatch(it ->
+            it.jobs().servicesWaitUntil().isPresent()
+                && it.jobs().table().job("slow-2").getRemoved());
     var waiting =
         Stream.of("slow-0", "slow-2", "unknown")
             .map(job -> askForService(anyHost(), Verb.BEGIN, job))
@@ -294,9 +293,8 @@ final class JobMoveStories {
   private void askMeanwhile() {
     for (int i = 0; i < 60; i++) {
       String job = "new-" + holders++;
-      hosts.forEach(
-          host ->
-              sim.at(Duration.ofMillis(sim.chance().nextInt(30_000)), () -> askForTurn(host, job)));
+      hosts.forEach(host ->
+          sim.at(Duration.ofMillis(sim.chance().nextInt(30_000)), () -> askForTurn(host, job)));
     }
   }
 
@@ -309,12 +307,11 @@ final class JobMoveStories {
     request.getRunBuilder().setHolder("h" + holders++).setState(JobRun.State.BEGUN);
     turns.putIfAbsent(job, new TreeSet<>());
     repeat(host, request.build(), new CompletableFuture<>())
-        .thenAccept(
-            result -> {
-              if (result.getDecision() == Decision.GRANTED) {
-                turns.get(job).add(request.getRun().getHolder());
-              }
-            });
+        .thenAccept(result -> {
+          if (result.getDecision() == Decision.GRANTED) {
+            turns.get(job).add(request.getRun().getHolder());
+          }
+        });
   }
 
   /** Asks until there is a decision, also across restarts of the daemon, as the libraries do. */
@@ -323,12 +320,11 @@ final class JobMoveStories {
     if (!decided.isDone()) {
       if (sim.node(host).running()) {
         JobStories.submit(sim.node(host), request, Duration.ofSeconds(3))
-            .thenAccept(
-                result -> {
-                  if (result.getDecision() != Decision.WAIT) {
-                    decided.complete(result);
-                  }
-                });
+            .thenAccept(result -> {
+              if (result.getDecision() != Decision.WAIT) {
+                decided.complete(result);
+              }
+            });
       }
       sim.at(Duration.ofSeconds(4), () -> repeat(host, request, decided));
     }

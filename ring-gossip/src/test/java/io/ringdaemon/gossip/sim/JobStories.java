@@ -156,12 +156,11 @@ final class JobStories {
             .setRun(JobRun.newBuilder().setHolder(holder).setState(State.BEGUN))
             .build();
     submit(sim.node(host), cron, MINUTE)
-        .thenAccept(
-            result -> {
-              if (result.getDecision() == Decision.GRANTED) {
-                begun.add(host);
-              }
-            });
+        .thenAccept(result -> {
+          if (result.getDecision() == Decision.GRANTED) {
+            begun.add(host);
+          }
+        });
   }
 
   private void fail(List<String> victims, int how) {
@@ -201,29 +200,26 @@ final class JobStories {
     long asked = sim.time().nanoTime();
     var unused =
         submit(node, request, MINUTE)
-            .whenComplete(
-                (result, failure) ->
-                    sim.at(
-                        Duration.ZERO,
-                        () -> {
-                          if (failure != null || result.getDecision() != Decision.GRANTED) {
-                            sim.at(STEP, () -> serve(node));
-                            return;
-                          }
-                          if (request.getVerb() == Verb.RENEW) {
-                            long its = result.getJob().getRuns(0).getEpoch();
-                            if (its != epoch
-                                && (its < epoch || worksUntil > sim.time().nanoTime())) {
-                              throw new AssertionError(
-                                  "the service runs on " + worker + " and " + node);
-                            }
-                            epoch = its;
-                            worker = node;
-                            worksUntil = asked + WorkLease.LEASE.toNanos();
-                          }
-                          sim.at(
-                              STEP,
-                              () -> ask(node, request.toBuilder().setVerb(Verb.RENEW).build()));
-                        }));
+            .whenComplete((result, failure) ->
+                sim.at(
+                    Duration.ZERO,
+                    () -> {
+                      if (failure != null || result.getDecision() != Decision.GRANTED) {
+                        sim.at(STEP, () -> serve(node));
+                        return;
+                      }
+                      if (request.getVerb() == Verb.RENEW) {
+                        long its = result.getJob().getRuns(0).getEpoch();
+                        if (its != epoch && (its < epoch || worksUntil > sim.time().nanoTime())) {
+                          throw new AssertionError(
+                              "the service runs on " + worker + " and " + node);
+                        }
+                        epoch = its;
+                        worker = node;
+                        worksUntil = asked + WorkLease.LEASE.toNanos();
+                      }
+                      sim.at(
+                          STEP, () -> ask(node, request.toBuilder().setVerb(Verb.RENEW).build()));
+                    }));
   }
 }

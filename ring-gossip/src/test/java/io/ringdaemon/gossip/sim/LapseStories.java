@@ -99,11 +99,10 @@ final class LapseStories {
       store.restore(snapshot, true);
     }
 
-    sim.always(
-        () ->
-            assertThat(leader.leads() && leader.leadership().epoch() == epoch)
-                .as("it leads without its lock")
-                .isFalse());
+    sim.always(() ->
+        assertThat(leader.leads() && leader.leadership().epoch() == epoch)
+            .as("it leads without its lock")
+            .isFalse());
     sim.runFor(MINUTE);
     assertThat(pool.working()).hasSize(3);
   }

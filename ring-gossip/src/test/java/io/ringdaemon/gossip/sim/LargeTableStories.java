@@ -154,12 +154,11 @@ final class LargeTableStories {
         cluster.names.stream().map(it -> sim.mesh().thinLink(it, 375_000)).toList();
     SimNode leader = sim.node(sim.agreedLeader().orElseThrow());
     Set<Long> epochs = new HashSet<>();
-    sim.always(
-        () ->
-            leader
-                .leadership()
-                .leaderAt(leader.loop().nanoTime())
-                .ifPresent(it -> epochs.add(it.epoch())));
+    sim.always(() ->
+        leader
+            .leadership()
+            .leaderAt(leader.loop().nanoTime())
+            .ifPresent(it -> epochs.add(it.epoch())));
     sim.always(() -> sim.running().forEach(it -> assertThat(it.store().problems()).isEmpty()));
     String follower = follower(sim, cluster);
 

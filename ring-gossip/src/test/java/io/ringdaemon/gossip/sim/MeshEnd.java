@@ -268,25 +268,23 @@ final class MeshEnd implements Mesh {
 
   void deliver(NodeLife from, byte[] message) {
     if (started && !gone()) {
-      loop.execute(
-          () -> {
-            if (!stopped) {
-              listener.received(from, message);
-            }
-          });
+      loop.execute(() -> {
+        if (!stopped) {
+          listener.received(from, message);
+        }
+      });
     }
   }
 
   void heardGoodbye(MeshEnd leaving) {
     if (started && !gone()) {
-      loop.execute(
-          () -> {
-            Seen it = seen.get(leaving.id);
-            if (it != null) {
-              it.turn++;
-              turn(it, PeerState.LEFT);
-            }
-          });
+      loop.execute(() -> {
+        Seen it = seen.get(leaving.id);
+        if (it != null) {
+          it.turn++;
+          turn(it, PeerState.LEFT);
+        }
+      });
     }
   }
 

@@ -13,10 +13,9 @@ class MutationsFitTest {
   @Test
   void eachStillChangesItsSourceAndNamesAScenario() {
     assertThat(Mutation.ALL)
-        .allSatisfy(
-            mutation -> {
-              assertThatCode(mutation::mutated).doesNotThrowAnyException();
-              assertThat(Scenarios.named(mutation.scenario())).isNotNull();
-            });
+        .allSatisfy(mutation -> {
+          assertThatCode(mutation::mutated).doesNotThrowAnyException();
+          assertThat(Scenarios.named(mutation.scenario())).isNotNull();
+        });
   }
 }

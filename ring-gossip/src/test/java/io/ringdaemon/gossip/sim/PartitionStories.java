@@ -45,19 +45,13 @@ final class PartitionStories {
     before.remove(name);
     sim.node(name)
         .loop()
-        .enter(
-            () ->
-                members.put(
-                    name,
-                    sim.node(name)
-                        .partitions(
-                            new PartitionMember.Ownership(
-                                name,
-                                List.of(number),
-                                1,
-                                Duration.ofSeconds(2),
-                                DELETE_AFTER,
-                                true))));
+        .enter(() ->
+            members.put(
+                name,
+                sim.node(name)
+                    .partitions(
+                        new PartitionMember.Ownership(
+                            name, List.of(number), 1, Duration.ofSeconds(2), DELETE_AFTER, true))));
   }
 
   private void checkStates(String node, PartitionMember member) {
@@ -66,18 +60,16 @@ final class PartitionStories {
       now.put(partition.number(), partition.state());
     }
     Map<Integer, PartitionState> old = before.getOrDefault(node, Map.of());
-    now.forEach(
-        (number, state) -> {
-          @Nullable PartitionState was = old.get(number);
-          assertThat(was == null || was == state || mayFollow(was, state))
-              .as("%s saw partition %d change from %s to %s", node, number, was, state)
-              .isTrue();
-        });
-    old.forEach(
-        (number, was) ->
-            assertThat(now.containsKey(number) || was != PartitionState.ACTIVE)
-                .as("%s lost partition %d, which was %s", node, number, was)
-                .isTrue());
+    now.forEach((number, state) -> {
+      @Nullable PartitionState was = old.get(number);
+      assertThat(was == null || was == state || mayFollow(was, state))
+          .as("%s saw partition %d change from %s to %s", node, number, was, state)
+          .isTrue();
+    });
+    old.forEach((number, was) ->
+        assertThat(now.containsKey(number) || was != PartitionState.ACTIVE)
+            .as("%s lost partition %d, which was %s", node, number, was)
+            .isTrue());
     before.put(node, now);
   }
 

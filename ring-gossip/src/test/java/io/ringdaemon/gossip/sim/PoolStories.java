@@ -183,10 +183,9 @@ final class PoolStories {
           pool.tryList(host, Scenarios.shuffled(sim, Pool.numbers(10)).subList(0, 7));
         }
         case 14 ->
-            team.forEach(
-                worker -> {
-                  var unused = worker.evict();
-                });
+            team.forEach(worker -> {
+              var unused = worker.evict();
+            });
         default -> {
           var unused = pool.submit(host, PoolRequest.newBuilder().setRemove(true));
           sim.at(
@@ -328,11 +327,10 @@ final class PoolStories {
     sim.runFor(Duration.ofSeconds(15));
     assertThat(pool.copies()).hasSize(count);
     for (Pool copy : pool.copies()) {
-      lost.forEach(
-          (item, worker) ->
-              assertThat(RealTerms.terms(copy, item))
-                  .last()
-                  .matches(it -> it.worker().equals(worker) && it.cause() == Cause.LEASE_ENDED));
+      lost.forEach((item, worker) ->
+          assertThat(RealTerms.terms(copy, item))
+              .last()
+              .matches(it -> it.worker().equals(worker) && it.cause() == Cause.LEASE_ENDED));
       assertThat(copy.timeline().events())
           .filteredOn(event -> event.cause().isPresent())
           .singleElement()

@@ -62,10 +62,9 @@ final class RareFaults {
     sim.mesh().conditions(Conditions.CALM.loss(1));
     Set<String> removed = Set.copyOf(Scenarios.shuffled(sim, foreign).subList(0, REMOVED));
     removed.forEach(sim.absences()::removedOnPurpose);
-    writer.write(
-        ring ->
-            RingDesc.of(
-                ring.entries().stream().filter(entry -> !removed.contains(entry.id())).toList()));
+    writer.write(ring ->
+        RingDesc.of(
+            ring.entries().stream().filter(entry -> !removed.contains(entry.id())).toList()));
     sim.runFor(Duration.ofSeconds(30)); // told often enough, and no longer among the latest changes
     sim.mesh().conditions(Conditions.CALM);
     sim.runUntil(
@@ -142,12 +141,11 @@ final class RareFaults {
     sim.runFor(Duration.ofMillis(sim.chance().nextInt(100, 30_000)));
     assertThat(others).noneMatch(cutOff::sees);
 
-    sim.afterEachEvent(
-        node -> {
-          if (!node.equals(cutOff) && !others.stream().allMatch(node::sees)) {
-            throw new AssertionError(node + " has lost a running instance");
-          }
-        });
+    sim.afterEachEvent(node -> {
+      if (!node.equals(cutOff) && !others.stream().allMatch(node::sees)) {
+        throw new AssertionError(node + " has lost a running instance");
+      }
+    });
     sim.endsWell();
   }
 
@@ -199,17 +197,16 @@ final class RareFaults {
   private static List<String> addForeign(Simulation sim, SimNode writer, int count, Duration ago) {
     long heartbeat = sim.time().now().minus(ago).getEpochSecond();
     List<String> ids = IntStream.range(0, count).mapToObj("foreign-%04d"::formatted).toList();
-    writer.write(
-        ring -> {
-          List<InstanceDesc> all = new ArrayList<>(ring.entries());
-          for (String id : ids) {
-            all.add(
-                InstanceDesc.of(id, "10.0.0.1:80", "")
-                    .withState(InstanceState.ACTIVE)
-                    .withTimestamp(heartbeat, 0));
-          }
-          return RingDesc.of(all);
-        });
+    writer.write(ring -> {
+      List<InstanceDesc> all = new ArrayList<>(ring.entries());
+      for (String id : ids) {
+        all.add(
+            InstanceDesc.of(id, "10.0.0.1:80", "")
+                .withState(InstanceState.ACTIVE)
+                .withTimestamp(heartbeat, 0));
+      }
+      return RingDesc.of(all);
+    });
     return ids;
   }
 

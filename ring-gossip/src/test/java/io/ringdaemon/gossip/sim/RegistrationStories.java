@@ -79,12 +79,11 @@ final class RegistrationStories {
     var forget = new Change.Forget(all.stream().map(one -> one.id).toList(), true);
     operator
         .loop()
-        .enter(
-            () ->
-                operator
-                    .applications(SimProcess.RING)
-                    .orElseThrow()
-                    .change(forget, "", List.of(), "test"));
+        .enter(() ->
+            operator
+                .applications(SimProcess.RING)
+                .orElseThrow()
+                .change(forget, "", List.of(), "test"));
     assertThat(serving(operator)).isEmpty();
     sim.runUntil(Duration.ofSeconds(3), "forgotten processes return", () -> allSee(sim, all));
 
@@ -96,12 +95,11 @@ final class RegistrationStories {
     var unhealthy = new Change.ForgetUnhealthy(false);
     operator
         .loop()
-        .enter(
-            () ->
-                operator
-                    .applications(SimProcess.RING)
-                    .orElseThrow()
-                    .change(unhealthy, "", List.of(), "test"));
+        .enter(() ->
+            operator
+                .applications(SimProcess.RING)
+                .orElseThrow()
+                .change(unhealthy, "", List.of(), "test"));
     sim.runUntil(
         SOON,
         "the ring is empty",
@@ -155,15 +153,14 @@ final class RegistrationStories {
     sim.restartGrace = Duration.ofSeconds(30);
     List<String> names = Scenarios.settledCluster(sim, count);
     List<SimProcess> all = onEach(sim, names);
-    sim.always(
-        () -> {
-          assertThat(all).allMatch(SimProcess::confirmed);
-          for (SimNode node : sim.running()) {
-            if (node.registrar().loaded()) {
-              assertThat(serving(node)).as("at %s", node).isEqualTo(named(all));
-            }
-          }
-        });
+    sim.always(() -> {
+      assertThat(all).allMatch(SimProcess::confirmed);
+      for (SimNode node : sim.running()) {
+        if (node.registrar().loaded()) {
+          assertThat(serving(node)).as("at %s", node).isEqualTo(named(all));
+        }
+      }
+    });
     List<List<String>> groups = new ArrayList<>(names.stream().map(List::of).toList());
     groups.add(names);
     for (List<String> group : groups) {

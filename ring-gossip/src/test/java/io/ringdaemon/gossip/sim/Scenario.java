@@ -18,11 +18,10 @@ public record Scenario(String name, int nodes, BiConsumer<Simulation, Integer> s
             .replayedBy(
                 "scripts/soak --scenario %s --nodes %d --seeds %d..%d"
                     .formatted(name, nodes, seed, seed));
-    sim.watched(
-        () -> {
-          story.accept(sim, nodes);
-          return sim;
-        });
+    sim.watched(() -> {
+      story.accept(sim, nodes);
+      return sim;
+    });
     return sim;
   }
 

@@ -88,10 +88,8 @@ public final class Scenarios {
     return all().stream()
         .filter(one -> one.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "no scenario %s; there are %s".formatted(name, all())));
+        .orElseThrow(() ->
+            new IllegalArgumentException("no scenario %s; there are %s".formatted(name, all())));
   }
 
   /** Starts {@code count} nodes and waits until they agree. */
@@ -177,9 +175,8 @@ public final class Scenarios {
         "the survivors know who is dead",
         () ->
             sim.running().stream()
-                .allMatch(
-                    node ->
-                        victims.stream().noneMatch(dead -> node.view(dead).health().healthy())));
+                .allMatch(node ->
+                    victims.stream().noneMatch(dead -> node.view(dead).health().healthy())));
     sim.runFor(SOON);
     List<String> lost = victims.stream().filter(name -> sim.chance().nextInt(3) == 0).toList();
     sim.tell("starts them again, these with an empty disk: " + lost);
@@ -292,12 +289,11 @@ public final class Scenarios {
     }
     sim.runUntil(Duration.ofSeconds(30), "settled", sim::settled);
     sim.runFor(SOON);
-    sim.always(
-        () -> {
-          for (SimNode node : sim.running()) {
-            assertThat(node.ring().instances()).allMatch(one -> one.health().healthy());
-          }
-        });
+    sim.always(() -> {
+      for (SimNode node : sim.running()) {
+        assertThat(node.ring().instances()).allMatch(one -> one.health().healthy());
+      }
+    });
     sim.runFor(MINUTE);
     String jumper = names.get(sim.chance().nextInt(count));
     sim.tell("sets the clock of " + jumper);
@@ -441,11 +437,10 @@ public final class Scenarios {
   private static void joinThroughOneSeed(Simulation sim, int count) {
     List<String> names = Simulation.names(count);
     Set<String> seed = Set.of(names.get(0));
-    names.forEach(
-        name ->
-            sim.at(
-                Duration.ofMillis(sim.chance().nextInt(1 + 10 * Math.min(count, 100))),
-                () -> sim.start(name, seed)));
+    names.forEach(name ->
+        sim.at(
+            Duration.ofMillis(sim.chance().nextInt(1 + 10 * Math.min(count, 100))),
+            () -> sim.start(name, seed)));
     sim.runUntil(
         Duration.ofMinutes(3),
         "all have joined",

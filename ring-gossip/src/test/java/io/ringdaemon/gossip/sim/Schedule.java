@@ -239,12 +239,11 @@ final class Schedule {
     if (node.running()) {
       JobStories.submit(
               node, request.toBuilder().setWaited(now() - since).build(), Duration.ofSeconds(3))
-          .thenAccept(
-              result -> {
-                if (result.getDecision() != Decision.WAIT && !over.getAndSet(true)) {
-                  sim.at(Duration.ZERO, () -> decided.accept(result));
-                }
-              });
+          .thenAccept(result -> {
+            if (result.getDecision() != Decision.WAIT && !over.getAndSet(true)) {
+              sim.at(Duration.ZERO, () -> decided.accept(result));
+            }
+          });
     }
     at(
         now() + 4 * SECOND,

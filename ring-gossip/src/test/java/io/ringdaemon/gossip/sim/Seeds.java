@@ -43,19 +43,18 @@ public final class Seeds {
       List<Future<?>> running = new ArrayList<>();
       for (int i = 0; i < threads; i++) {
         running.add(
-            pool.submit(
-                () -> {
-                  long seed = next.getAndIncrement();
-                  while (seed <= last && failure.get() == null && System.nanoTime() < deadline) {
-                    try {
-                      scenario.run(seed, nodes);
-                      done.accept(seed);
-                    } catch (Throwable broken) { // StackOverflowError and the like are finds too
-                      failure.compareAndSet(null, broken);
-                    }
-                    seed = next.getAndIncrement();
-                  }
-                }));
+            pool.submit(() -> {
+              long seed = next.getAndIncrement();
+              while (seed <= last && failure.get() == null && System.nanoTime() < deadline) {
+                try {
+                  scenario.run(seed, nodes);
+                  done.accept(seed);
+                } catch (Throwable broken) { // StackOverflowError and the like are finds too
+                  failure.compareAndSet(null, broken);
+                }
+                seed = next.getAndIncrement();
+              }
+            }));
       }
       for (Future<?> one : running) {
         one.get();

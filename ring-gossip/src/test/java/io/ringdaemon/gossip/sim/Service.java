@@ -248,18 +248,16 @@ final class Service {
       String asking = run;
       CompletableFuture<JobResult> answer = new CompletableFuture<>();
       var unused =
-          answer.whenComplete(
-              (result, failure) ->
-                  sim.at(
-                      Duration.ZERO,
-                      () ->
-                          awake(
-                              () -> {
-                                if (failure == null && asking.equals(run)) {
-                                  onAnswer.accept(result);
-                                }
-                                later(this::step);
-                              })));
+          answer.whenComplete((result, failure) ->
+              sim.at(
+                  Duration.ZERO,
+                  () ->
+                      awake(() -> {
+                        if (failure == null && asking.equals(run)) {
+                          onAnswer.accept(result);
+                        }
+                        later(this::step);
+                      })));
       SimNode daemon = sim.node(host);
       if (daemon.running()) {
         JobMember jobs = daemon.jobs();

@@ -143,10 +143,9 @@ public final class SimNode {
     client = Optional.ofNullable(sim.store).map(it -> it.connect(name, loop));
     tableStore =
         client
-            .<TableStore>map(
-                it ->
-                    new TableStore.Fenced(
-                        new FencedStore(loop, it, store.liveness(), it.values()), store.courier()))
+            .<TableStore>map(it ->
+                new TableStore.Fenced(
+                    new FencedStore(loop, it, store.liveness(), it.values()), store.courier()))
             .orElseGet(this::gossiped);
   }
 
@@ -155,26 +154,25 @@ public final class SimNode {
   }
 
   void begin() {
-    loop.enter(
-        () -> {
-          store.watch(RING, this::buildView);
-          member = new RingMember(memberConfig(), surroundings());
-          member.lifecycler().ifPresent(lifecycler -> lifecycler.restartGrace(sim.restartGrace));
-          store.listenToLiveness(member::refresh);
-          registrar =
-              new Registrar(
-                  store.world(),
-                  mesh.self().id(),
-                  store,
-                  store.liveness(),
-                  16 << 20,
-                  (ring, event) -> {});
-          registrar.listen(ring -> applications.put(ring.ring().name(), ring));
-          store.listenToLiveness(registrar::refresh);
-          store.listenToUnwatchedKeys(registrar::onKey);
-          member.whenLoaded().thenRun(registrar::onClusterKnown);
-          store.start().thenRun(member::start);
-        });
+    loop.enter(() -> {
+      store.watch(RING, this::buildView);
+      member = new RingMember(memberConfig(), surroundings());
+      member.lifecycler().ifPresent(lifecycler -> lifecycler.restartGrace(sim.restartGrace));
+      store.listenToLiveness(member::refresh);
+      registrar =
+          new Registrar(
+              store.world(),
+              mesh.self().id(),
+              store,
+              store.liveness(),
+              16 << 20,
+              (ring, event) -> {});
+      registrar.listen(ring -> applications.put(ring.ring().name(), ring));
+      store.listenToLiveness(registrar::refresh);
+      store.listenToUnwatchedKeys(registrar::onKey);
+      member.whenLoaded().thenRun(registrar::onClusterKnown);
+      store.start().thenRun(member::start);
+    });
   }
 
   private void buildView(RingDesc ring) {
@@ -251,19 +249,18 @@ public final class SimNode {
               () -> promised = true);
       firstVoters = new FirstVoters(RING.name(), context, disk.vote());
     }
-    return list.map(
-        first ->
-            new Vote(
-                new Vote.Context(
-                    store.world(),
-                    RING.name(),
-                    mesh.self().id(),
-                    this::nodeAt,
-                    store.courier(),
-                    disk.voteStore(loop),
-                    sim.patience),
-                first,
-                configured));
+    return list.map(first ->
+        new Vote(
+            new Vote.Context(
+                store.world(),
+                RING.name(),
+                mesh.self().id(),
+                this::nodeAt,
+                store.courier(),
+                disk.voteStore(loop),
+                sim.patience),
+            first,
+            configured));
   }
 
   private Optional<NodeLife> nodeAt(String voter) {
@@ -330,15 +327,14 @@ public final class SimNode {
   /** Takes part in the ring's jobs. */
   JobMember jobs() {
     if (jobs == null) {
-      loop.enter(
-          () ->
-              jobs =
-                  new JobMember(
-                      store.world(),
-                      knowsOnlyValues ? values() : tableStore,
-                      mesh.self().id(),
-                      member,
-                      disk.jobDisk()));
+      loop.enter(() ->
+          jobs =
+              new JobMember(
+                  store.world(),
+                  knowsOnlyValues ? values() : tableStore,
+                  mesh.self().id(),
+                  member,
+                  disk.jobDisk()));
     }
     return jobs;
   }
@@ -355,12 +351,11 @@ public final class SimNode {
 
   PoolMember pools(PoolKind kind) {
     if (!pools.containsKey(kind)) {
-      loop.enter(
-          () ->
-              pools.put(
-                  kind,
-                  new PoolMember(
-                      kind, store.world(), tableStore, mesh.self().id(), member, disk::poolDisk)));
+      loop.enter(() ->
+          pools.put(
+              kind,
+              new PoolMember(
+                  kind, store.world(), tableStore, mesh.self().id(), member, disk::poolDisk)));
     }
     return pools.get(kind);
   }
@@ -475,12 +470,11 @@ public final class SimNode {
 
   /** SIGTERM: leaves the ring, then the mesh; {@link #running} is false when it has ended. */
   public void leave() {
-    end(
-        () ->
-            registrar
-                .depart(Duration.ZERO)
-                .thenCompose(done -> beforeLeaving.get())
-                .thenCompose(done -> member.leave()));
+    end(() ->
+        registrar
+            .depart(Duration.ZERO)
+            .thenCompose(done -> beforeLeaving.get())
+            .thenCompose(done -> member.leave()));
   }
 
   /** SIGUSR1: the same, but it announces a restart. */
@@ -496,18 +490,16 @@ public final class SimNode {
   private void end(Supplier<CompletionStage<Void>> departure) {
     leaving = true;
     sim.absences().removedOnPurpose(name);
-    loop.execute(
-        () ->
-            departure
-                .get()
-                .thenRun(() -> sim.absences().away(name))
-                .thenCompose(done -> store.drained())
-                .thenCompose(done -> mesh.leave())
-                .thenRun(
-                    () -> {
-                      left = true;
-                      loop.kill();
-                    }));
+    loop.execute(() ->
+        departure
+            .get()
+            .thenRun(() -> sim.absences().away(name))
+            .thenCompose(done -> store.drained())
+            .thenCompose(done -> mesh.leave())
+            .thenRun(() -> {
+              left = true;
+              loop.kill();
+            }));
   }
 
   /** SIGSTOP, and SIGCONT after {@code duration}. */

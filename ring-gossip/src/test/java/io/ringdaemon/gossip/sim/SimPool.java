@@ -166,11 +166,9 @@ final class SimPool {
       PoolMember pools = daemon.pools(kind);
       daemon
           .loop()
-          .execute(
-              () ->
-                  pools.submit(
-                      (request.getPool().isEmpty() ? request.setPool(POOL) : request).build(),
-                      answer));
+          .execute(() ->
+              pools.submit(
+                  (request.getPool().isEmpty() ? request.setPool(POOL) : request).build(), answer));
     }
     return answer;
   }
@@ -479,14 +477,11 @@ final class SimPool {
       underWay.add(request);
       CompletableFuture<PoolResult> answer = new CompletableFuture<>();
       var unused =
-          answer.thenAccept(
-              result ->
-                  sim.at(
-                      Duration.ZERO,
-                      () ->
-                          later(
-                              delay(),
-                              () -> onResult(request, attempt, completed(result, known)))));
+          answer.thenAccept(result ->
+              sim.at(
+                  Duration.ZERO,
+                  () ->
+                      later(delay(), () -> onResult(request, attempt, completed(result, known)))));
       sim.at(Duration.ofMillis(delay()), () -> deliver(to, attempt, renewal, answer));
       if (sim.chance().nextDouble() < lateness) { // a proxy repeats it
         sim.at(

@@ -58,19 +58,18 @@ final class SimProcess {
     var request =
         new RegistrationRequest(RING, id, InstanceState.ACTIVE, id + ":80", process, "", TTL);
     node.loop()
-        .execute(
-            () -> {
-              try {
-                answer = node.registrar().put(request, WAIT);
-              } catch (RegistrationRefusedException refused) {
-                answer = CompletableFuture.failedFuture(refused);
-              }
-              var unused =
-                  answer.whenComplete((confirmed, refused) -> onAnswer(sent, confirmed, refused));
-              if (!running) {
-                answer.cancel(false);
-              }
-            });
+        .execute(() -> {
+          try {
+            answer = node.registrar().put(request, WAIT);
+          } catch (RegistrationRefusedException refused) {
+            answer = CompletableFuture.failedFuture(refused);
+          }
+          var unused =
+              answer.whenComplete((confirmed, refused) -> onAnswer(sent, confirmed, refused));
+          if (!running) {
+            answer.cancel(false);
+          }
+        });
   }
 
   private void onAnswer(long sent, Confirmation confirmation, Throwable failure) {

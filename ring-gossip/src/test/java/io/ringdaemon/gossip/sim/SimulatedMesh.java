@@ -353,11 +353,8 @@ public final class SimulatedMesh implements Network {
     return end.seeds().isEmpty()
         || end.seeds().contains(end.id().name())
         || present.stream()
-            .anyMatch(
-                seed ->
-                    end.seeds().contains(seed.id().name())
-                        && seed.introduced()
-                        && direct(end, seed));
+            .anyMatch(seed ->
+                end.seeds().contains(seed.id().name()) && seed.introduced() && direct(end, seed));
   }
 
   private BitSet[] directLinks() {

@@ -176,11 +176,10 @@ public final class Simulation {
   }
 
   public void runFor(Duration duration) {
-    watched(
-        () -> {
-          time.runFor(duration);
-          return duration;
-        });
+    watched(() -> {
+      time.runFor(duration);
+      return duration;
+    });
   }
 
   /**
@@ -191,17 +190,16 @@ public final class Simulation {
    */
   public Duration runUntil(Duration limit, String what, BooleanSupplier condition) {
     long step = Duration.ofMillis(Math.max(10, nodes.size() / 2)).toNanos();
-    return watched(
-        () -> {
-          long began = time.nanoTime();
-          while (!condition.getAsBoolean()) {
-            if (time.nanoTime() - began >= limit.toNanos()) {
-              throw new AssertionError("not within " + limit + ": " + what);
-            }
-            time.runFor(Duration.ofNanos(step));
-          }
-          return Duration.ofNanos(time.nanoTime() - began);
-        });
+    return watched(() -> {
+      long began = time.nanoTime();
+      while (!condition.getAsBoolean()) {
+        if (time.nanoTime() - began >= limit.toNanos()) {
+          throw new AssertionError("not within " + limit + ": " + what);
+        }
+        time.runFor(Duration.ofNanos(step));
+      }
+      return Duration.ofNanos(time.nanoTime() - began);
+    });
   }
 
   /** Runs a piece of the story so that a failure tells what is needed to understand it. */
@@ -230,19 +228,18 @@ public final class Simulation {
 
   /** The same, finding the others through {@code seeds} alone. */
   public SimNode start(String name, Set<String> seeds) {
-    return watched(
-        () -> {
-          SimNode node =
-              new SimNode(this, name, disk(name), skews.getOrDefault(name, Duration.ZERO), seeds);
-          byLoop.put(node.loop(), node);
-          node.begin();
-          SimNode before = nodes.put(name, node);
-          if (before != null) {
-            byLoop.remove(before.loop());
-          }
-          absences.back(name);
-          return node;
-        });
+    return watched(() -> {
+      SimNode node =
+          new SimNode(this, name, disk(name), skews.getOrDefault(name, Duration.ZERO), seeds);
+      byLoop.put(node.loop(), node);
+      node.begin();
+      SimNode before = nodes.put(name, node);
+      if (before != null) {
+        byLoop.remove(before.loop());
+      }
+      absences.back(name);
+      return node;
+    });
   }
 
   /** Starts {@code count} nodes, {@code n-0} and so on, and returns their names. */
@@ -334,11 +331,10 @@ public final class Simulation {
   public Optional<String> choice() {
     return running().stream()
         .findFirst()
-        .flatMap(
-            first ->
-                first.ring().instances().stream()
-                    .filter(one -> !one.owned().isEmpty() && !disk(one.id()).broken())
-                    .min(Comparator.comparingLong(one -> one.owned().at(0))))
+        .flatMap(first ->
+            first.ring().instances().stream()
+                .filter(one -> !one.owned().isEmpty() && !disk(one.id()).broken())
+                .min(Comparator.comparingLong(one -> one.owned().at(0))))
         .map(Instance::id);
   }
 
@@ -381,11 +377,10 @@ public final class Simulation {
     runUntil(Duration.ofMinutes(1), "converged again", this::converged);
     steadyLead().begin();
     runFor(Duration.ofSeconds(10));
-    watched(
-        () -> {
-          invariants.atTheEnd();
-          return 0;
-        });
+    watched(() -> {
+      invariants.atTheEnd();
+      return 0;
+    });
   }
 
   /** What the story did, what the nodes see (those that see most differently first), and why. */
@@ -419,16 +414,11 @@ public final class Simulation {
     seen.stream()
         .sorted(Comparator.comparing(one -> one.health().well()))
         .limit(2 * FEW)
-        .forEach(
-            one ->
-                text.append(
-                    "  %s %s %s %d owns %s%n"
-                        .formatted(
-                            one.id(),
-                            one.state(),
-                            one.health(),
-                            one.desc().timestamp(),
-                            one.owned())));
+        .forEach(one ->
+            text.append(
+                "  %s %s %s %d owns %s%n"
+                    .formatted(
+                        one.id(), one.state(), one.health(), one.desc().timestamp(), one.owned())));
     text.append("  of %d%n".formatted(seen.size()));
     node.member().events().forEach(event -> text.append("    ").append(event).append('\n'));
   }

@@ -91,15 +91,12 @@ final class StoreStories {
   private static boolean allHaveTheLatestCopy(Simulation sim, List<String> hosts) {
     return Stream.of(PoolKind.values())
         .flatMap(kind -> kind.tables().stream())
-        .allMatch(
-            table -> {
-              var head = sim.store.head(SimNode.RING.name() + "/" + table);
-              return hosts.stream()
-                  .allMatch(
-                      host ->
-                          sim.node(host).staying()
-                              && sim.disk(host).pools(table).head.equals(head));
-            });
+        .allMatch(table -> {
+          var head = sim.store.head(SimNode.RING.name() + "/" + table);
+          return hosts.stream()
+              .allMatch(host ->
+                  sim.node(host).staying() && sim.disk(host).pools(table).head.equals(head));
+        });
   }
 
   /** The leader is cut off from all, and goes on confirming the leases of its own host. */

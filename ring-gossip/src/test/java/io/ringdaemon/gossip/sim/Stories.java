@@ -103,9 +103,8 @@ final class Stories {
         "all say so",
         () ->
             sim.running().stream()
-                .allMatch(
-                    node ->
-                        node.member().alerts().toString().contains("replication_factor 1 at n-1")));
+                .allMatch(node ->
+                    node.member().alerts().toString().contains("replication_factor 1 at n-1")));
     assertThat(sim.node("n-0").member().events())
         .anyMatch(event -> event.kind().equals("settings-differ"));
     sim.node("n-1").kill();
@@ -237,17 +236,15 @@ final class Stories {
     settledCluster(sim, count);
     String old = leader(sim);
     Set<String> sawLeaving = new HashSet<>();
-    sim.always(
-        () ->
-            sim.running().stream()
-                .filter(node -> !node.name().equals(old))
-                .filter(
-                    node ->
-                        node.ring()
-                            .instance(old)
-                            .filter(one -> one.state() == InstanceState.LEAVING)
-                            .isPresent())
-                .forEach(node -> sawLeaving.add(node.name())));
+    sim.always(() ->
+        sim.running().stream()
+            .filter(node -> !node.name().equals(old))
+            .filter(node ->
+                node.ring()
+                    .instance(old)
+                    .filter(one -> one.state() == InstanceState.LEAVING)
+                    .isPresent())
+            .forEach(node -> sawLeaving.add(node.name())));
     sim.node(old).leave();
     sim.runUntil(
         Duration.ofSeconds(2),
@@ -315,13 +312,12 @@ final class Stories {
     sim.mesh().split("n-0 | n-1");
     sim.runFor(SOON);
     sim.node("n-1")
-        .write(
-            ring ->
-                ring.with(
-                    ring.instance("n-1")
-                        .orElseThrow()
-                        .withTokens(twice)
-                        .withTimestamp(ring.timestampFor("n-1", sim.time().now()), 1_000)));
+        .write(ring ->
+            ring.with(
+                ring.instance("n-1")
+                    .orElseThrow()
+                    .withTokens(twice)
+                    .withTimestamp(ring.timestampFor("n-1", sim.time().now()), 1_000)));
     sim.runFor(SOON);
     sim.endsWell();
     for (SimNode node : sim.running()) {

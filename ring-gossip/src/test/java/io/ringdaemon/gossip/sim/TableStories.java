@@ -94,24 +94,22 @@ final class TableStories {
     SimNode node = sim.start(name);
     var world = node.store().world();
     node.loop()
-        .enter(
-            () ->
-                locks.put(
-                    name,
-                    new LockMember(
-                        new LockContext(
-                            world,
-                            new TableStore.Gossiped(
-                                new InMemoryKvStore(world), node.store().courier()),
-                            new Key<>("locks", LockTableCodec.INSTANCE),
-                            new NodeLife(name, node.life()),
-                            1 << 20,
-                            new NoDisk<>(LockTable.EMPTY),
-                            SavedLocks.NONE,
-                            Optional.empty()),
-                        node.member(),
-                        node.gauges(),
-                        step -> {})));
+        .enter(() ->
+            locks.put(
+                name,
+                new LockMember(
+                    new LockContext(
+                        world,
+                        new TableStore.Gossiped(new InMemoryKvStore(world), node.store().courier()),
+                        new Key<>("locks", LockTableCodec.INSTANCE),
+                        new NodeLife(name, node.life()),
+                        1 << 20,
+                        new NoDisk<>(LockTable.EMPTY),
+                        SavedLocks.NONE,
+                        Optional.empty()),
+                    node.member(),
+                    node.gauges(),
+                    step -> {})));
   }
 
   private CompletableFuture<Result<LockResult>> create(String host, String key) {

@@ -96,11 +96,10 @@ class TranscriptTest {
 
   private void startLocks(SimNode node, String option) {
     node.loop()
-        .enter(
-            () -> {
-              strong.put(node.name(), node.strongLocks(option.equals("strong")));
-              locks.put(node.name(), node.locks(Optional.of(strong.get(node.name())), step -> {}));
-            });
+        .enter(() -> {
+          strong.put(node.name(), node.strongLocks(option.equals("strong")));
+          locks.put(node.name(), node.locks(Optional.of(strong.get(node.name())), step -> {}));
+        });
   }
 
   private void put(String key) {
@@ -115,11 +114,10 @@ class TranscriptTest {
     for (String name : sim.voters) {
       String saved =
           sim.disk(name).locks.copy.orElseThrow().table().entries().stream()
-              .map(
-                  it ->
-                      it.strong()
-                          ? "a strong revision with " + it.table().content()
-                          : "an advisory revision")
+              .map(it ->
+                  it.strong()
+                      ? "a strong revision with " + it.table().content()
+                      : "an advisory revision")
               .findFirst()
               .orElse("no revision");
       played.add(
@@ -135,12 +133,11 @@ class TranscriptTest {
   private void printPublished(SimNode node, String id) {
     boolean gossiped =
         node.store().history().newest().stream()
-            .anyMatch(
-                it ->
-                    !it.sent()
-                        && it.message() instanceof Message.Updates news
-                        && news.updates().stream()
-                            .anyMatch(update -> update.value().content().contains(id)));
+            .anyMatch(it ->
+                !it.sent()
+                    && it.message() instanceof Message.Updates news
+                    && news.updates().stream()
+                        .anyMatch(update -> update.value().content().contains(id)));
     played.add(
         "  %s %s it, and gossip %s it there"
             .formatted(

@@ -55,12 +55,11 @@ final class VotedCluster {
       }
       SimNode node = sim.node(host);
       node.loop()
-          .execute(
-              () ->
-                  progress =
-                      node.member().majority().isPresent()
-                          ? vote(node).changes().request(change, force)
-                          : node.firstVoters().request(change));
+          .execute(() ->
+              progress =
+                  node.member().majority().isPresent()
+                      ? vote(node).changes().request(change, force)
+                      : node.firstVoters().request(change));
       sim.at(POLL, () -> poll(host, change, force));
     }
 
@@ -144,10 +143,9 @@ final class VotedCluster {
 
   boolean allUse(List<String> voters) {
     return sim.running().stream()
-        .allMatch(
-            node ->
-                node.member().majority().isPresent()
-                    && vote(node).inUse().equals(new VoterList(voters)));
+        .allMatch(node ->
+            node.member().majority().isPresent()
+                && vote(node).inUse().equals(new VoterList(voters)));
   }
 
   void awaitAllUse(List<String> voters) {
@@ -159,12 +157,11 @@ final class VotedCluster {
     String item = "item-" + items++;
     var edit = PoolEdit.newBuilder().setVerb(PoolEdit.Verb.ADD).addItems(item);
     return pool.submit(host, PoolRequest.newBuilder().setEdit(edit))
-        .whenComplete(
-            (result, failure) -> {
-              if (result.getDecision() == PoolResult.Decision.DONE) {
-                confirmed.add(item);
-              }
-            });
+        .whenComplete((result, failure) -> {
+          if (result.getDecision() == PoolResult.Decision.DONE) {
+            confirmed.add(item);
+          }
+        });
   }
 
   /** Whether a change of the pool is confirmed within a few seconds. */
@@ -183,10 +180,9 @@ final class VotedCluster {
         "all have the confirmed items",
         () ->
             sim.running().stream()
-                .allMatch(
-                    node ->
-                        Set.copyOf(node.pools().table().pool(SimPool.POOL).items())
-                            .containsAll(confirmed)));
+                .allMatch(node ->
+                    Set.copyOf(node.pools().table().pool(SimPool.POOL).items())
+                        .containsAll(confirmed)));
   }
 
   private Optional<StampedList> onDisk(String host) {

@@ -207,13 +207,12 @@ final class Votes {
     for (String name : order) {
       SimNode node = sim.node(name);
       node.loop().enter(() -> node.member().drain(true));
-      sim.always(
-          () -> {
-            var departure = node.member().majority().orElseThrow().departure(Set.of());
-            if (!departure.undecided() && departure.warnings().isEmpty()) {
-              gone.add(name);
-            }
-          });
+      sim.always(() -> {
+        var departure = node.member().majority().orElseThrow().departure(Set.of());
+        if (!departure.undecided() && departure.warnings().isEmpty()) {
+          gone.add(name);
+        }
+      });
       sim.runFor(Duration.ofMillis(race ? sim.chance().nextInt(3) : 1_000));
       if (!race) {
         Set<String> restarting = Set.copyOf(sim.voters);
@@ -236,9 +235,8 @@ final class Votes {
     sim.startAll(count);
     SimNode first = steadyLeader(sim);
     assertThat(sim.running())
-        .allMatch(
-            node ->
-                node.leadership().strength().equals("strong") && node.member().alerts().isEmpty());
+        .allMatch(node ->
+            node.leadership().strength().equals("strong") && node.member().alerts().isEmpty());
     first.kill();
     SimNode second = leader(sim, Duration.ofSeconds(3));
     long epoch = second.leadership().epoch();

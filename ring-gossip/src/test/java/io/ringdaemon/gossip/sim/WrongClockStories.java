@@ -219,11 +219,10 @@ final class WrongClockStories {
     node.pools(PoolKind.ELECTION);
     node.jobs();
     node.loop()
-        .enter(
-            () -> {
-              var strong = node.member().majority().map(any -> node.strongLocks(true));
-              locks.put(host, node.locks(strong, step -> {}));
-            });
+        .enter(() -> {
+          var strong = node.member().majority().map(any -> node.strongLocks(true));
+          locks.put(host, node.locks(strong, step -> {}));
+        });
   }
 
   private <T> T any(List<T> choices) {

@@ -115,11 +115,9 @@ class GossipKvStoreTest {
   }
 
   private static void write(GossipNet.Node node, List<InstanceDesc> entries) {
-    node.loop.execute(
-        () ->
-            node.store.cas(
-                ApplicationRingCodec.key("pods"),
-                ring -> ring.merge(RingDesc.of(entries)).value()));
+    node.loop.execute(() ->
+        node.store.cas(
+            ApplicationRingCodec.key("pods"), ring -> ring.merge(RingDesc.of(entries)).value()));
   }
 
   @Test
@@ -139,13 +137,12 @@ class GossipKvStoreTest {
     long now = net.time.now().getEpochSecond();
     var entries = IntStream.range(0, 500).mapToObj(i -> InstanceDesc.of("i" + i, "i:80", ""));
     RingDesc many = RingDesc.of(entries.map(entry -> entry.withTimestamp(now, 1)).toList());
-    leaving.loop.execute(
-        () ->
-            leaving
-                .store
-                .cas(GossipNet.RING, ring -> ring.merge(many).value())
-                .thenCompose(done -> leaving.store.drained())
-                .thenRun(leaving.end::stop));
+    leaving.loop.execute(() ->
+        leaving
+            .store
+            .cas(GossipNet.RING, ring -> ring.merge(many).value())
+            .thenCompose(done -> leaving.store.drained())
+            .thenRun(leaving.end::stop));
     net.time.runUntil(SOON, () -> node(net, "b").end.peers().get(0).state() == PeerState.DEAD);
     assertThat(net.equal()).isTrue();
   }
@@ -169,9 +166,8 @@ class GossipKvStoreTest {
     net.mesh.linked = (a, b) -> (a.compareTo("b-2") < 0) == (b.compareTo("b-2") < 0);
     for (int minute = 0; minute < 10; minute++) {
       net.runFor(Duration.ofMinutes(1));
-      net.nodes.forEach(
-          one ->
-              one.beat(16, one.name.endsWith("3") ? InstanceState.LEAVING : InstanceState.ACTIVE));
+      net.nodes.forEach(one ->
+          one.beat(16, one.name.endsWith("3") ? InstanceState.LEAVING : InstanceState.ACTIVE));
     }
     forget(net, "a-0", "b-2");
     forget(net, "c-0", "a-1");
@@ -185,10 +181,9 @@ class GossipKvStoreTest {
 
   private static void forget(GossipNet net, String by, String id) {
     GossipNet.Node node = node(net, by);
-    node.loop.execute(
-        () -> {
-          var unused = node.store.cas(GossipNet.RING, ring -> ring.without(id));
-        });
+    node.loop.execute(() -> {
+      var unused = node.store.cas(GossipNet.RING, ring -> ring.without(id));
+    });
   }
 
   @ParameterizedTest
@@ -291,10 +286,9 @@ class GossipKvStoreTest {
     net.mesh.linked = (a, b) -> a.equals("c-1") == b.equals("c-1");
     net.runFor(Duration.ofSeconds(10));
     GossipNet.Node first = net.nodes.get(0);
-    first.loop.execute(
-        () -> {
-          var unused = first.store.delete(GossipNet.RING);
-        });
+    first.loop.execute(() -> {
+      var unused = first.store.delete(GossipNet.RING);
+    });
     net.runFor(Duration.ofSeconds(10));
     assertThat(node(net, "c-0").ring()).isEqualTo(RingDesc.EMPTY);
     assertThat(node(net, "c-1").ring()).isNotEqualTo(RingDesc.EMPTY);
@@ -329,13 +323,12 @@ class GossipKvStoreTest {
     byte[] ahead =
         new MessageCodec(List.of())
             .encode(new Message.Root(1), net.time.now().plus(Duration.ofDays(3)));
-    node.loop.execute(
-        () -> {
-          for (int i = 0; i < 9; i++) {
-            node.store.received(new NodeLife("stranger-" + i, 1), ahead);
-          }
-          node.store.received(new NodeLife("a-1", member.life() + 1), ahead);
-        });
+    node.loop.execute(() -> {
+      for (int i = 0; i < 9; i++) {
+        node.store.received(new NodeLife("stranger-" + i, 1), ahead);
+      }
+      node.store.received(new NodeLife("a-1", member.life() + 1), ahead);
+    });
     net.runFor(Duration.ofMillis(1));
     assertThat(node.store.clockTrouble()).isEmpty();
     assertThat(node.store.liveness().clockAhead("a-1").orElse(0)).isLessThan(5);

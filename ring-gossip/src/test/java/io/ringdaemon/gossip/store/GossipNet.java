@@ -62,21 +62,19 @@ final class GossipNet {
 
     /** Writes an entry of its own, or renews it. */
     void beat(int tokens, InstanceState state) {
-      loop.execute(
-          () -> {
-            var unused =
-                store.cas(
-                    RING,
-                    ring ->
-                        ring.with(
-                            InstanceDesc.of(name, name + ":80", "")
-                                .withState(state)
-                                .withTokens(
-                                    Tokens.ofInts(
-                                        new SplittableRandom(name.hashCode()).ints(tokens)))
-                                .withTimestamp(
-                                    ring.timestampFor(name, loop.world().now()), loop.nanoTime())));
-          });
+      loop.execute(() -> {
+        var unused =
+            store.cas(
+                RING,
+                ring ->
+                    ring.with(
+                        InstanceDesc.of(name, name + ":80", "")
+                            .withState(state)
+                            .withTokens(
+                                Tokens.ofInts(new SplittableRandom(name.hashCode()).ints(tokens)))
+                            .withTimestamp(
+                                ring.timestampFor(name, loop.world().now()), loop.nanoTime())));
+      });
     }
 
     RingDesc ring() {
@@ -93,10 +91,9 @@ final class GossipNet {
   /** Whether all see everybody in a state. */
   boolean allSee(InstanceState state) {
     return nodes.stream()
-        .allMatch(
-            node ->
-                node.ring().instances().size() == nodes.size()
-                    && node.ring().instances().stream().allMatch(one -> one.state() == state));
+        .allMatch(node ->
+            node.ring().instances().size() == nodes.size()
+                && node.ring().instances().stream().allMatch(one -> one.state() == state));
   }
 
   void runFor(Duration time) {

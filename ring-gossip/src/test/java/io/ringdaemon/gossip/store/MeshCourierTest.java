@@ -49,23 +49,20 @@ class MeshCourierTest {
   }
 
   private void receive(VirtualTime.Node node, GossipKvStore store) {
-    node.execute(
-        () ->
-            store
-                .courier()
-                .receive(
-                    "t", (from, body) -> heard.add(from.name() + " " + new String(body, UTF_8))));
+    node.execute(() ->
+        store
+            .courier()
+            .receive("t", (from, body) -> heard.add(from.name() + " " + new String(body, UTF_8))));
   }
 
   private void send(Mesh to, String topic, String text) {
-    a.execute(
-        () ->
-            storeOfA
-                .courier()
-                .send(
-                    new NodeLife(to.self().id().name(), to.self().id().life()),
-                    topic,
-                    text.getBytes(UTF_8)));
+    a.execute(() ->
+        storeOfA
+            .courier()
+            .send(
+                new NodeLife(to.self().id().name(), to.self().id().life()),
+                topic,
+                text.getBytes(UTF_8)));
     time.runFor(Duration.ofSeconds(1));
   }
 
@@ -78,15 +75,14 @@ class MeshCourierTest {
 
   @Test
   void messagesThatTheReceiverCantReadAreCounted() {
-    b.execute(
-        () ->
-            storeOfB
-                .courier()
-                .receive(
-                    "strict",
-                    (from, body) -> {
-                      throw new MalformedValueException("not for me");
-                    }));
+    b.execute(() ->
+        storeOfB
+            .courier()
+            .receive(
+                "strict",
+                (from, body) -> {
+                  throw new MalformedValueException("not for me");
+                }));
     send(meshOfB, "strict", "hello");
     assertThat(counters.of("ring_daemon_gossip_malformed_messages_total,")).isEqualTo(1);
   }
@@ -111,15 +107,14 @@ class MeshCourierTest {
 
   @Test
   void largeMessagesAreDroppedAndCountedAndSecondReceiversRefused() {
-    a.execute(
-        () -> {
-          storeOfA.courier().send(new NodeLife("b", 0), "t", new byte[Direct.MAX_BODY + 1]);
-          assertThat(counters.of("ring_daemon_gossip_direct_dropped_total,reason,too_large"))
-              .isEqualTo(1);
-          assertThatThrownBy(() -> storeOfA.courier().receive("t", (from, body) -> {}))
-              .hasMessageContaining("already");
-          heard.add("checked");
-        });
+    a.execute(() -> {
+      storeOfA.courier().send(new NodeLife("b", 0), "t", new byte[Direct.MAX_BODY + 1]);
+      assertThat(counters.of("ring_daemon_gossip_direct_dropped_total,reason,too_large"))
+          .isEqualTo(1);
+      assertThatThrownBy(() -> storeOfA.courier().receive("t", (from, body) -> {}))
+          .hasMessageContaining("already");
+      heard.add("checked");
+    });
     time.runFor(Duration.ofSeconds(1));
     assertThat(heard).containsExactly("checked");
   }

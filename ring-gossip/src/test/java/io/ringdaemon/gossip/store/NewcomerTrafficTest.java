@@ -35,10 +35,9 @@ class NewcomerTrafficTest {
     }
     for (int i = 0; i < 3; i++) {
       GossipNet.Node node = net.new Node("n" + i);
-      node.loop.execute(
-          () -> {
-            var unused = node.store.cas(GossipNet.RING, ring -> RingDesc.of(entries));
-          });
+      node.loop.execute(() -> {
+        var unused = node.store.cas(GossipNet.RING, ring -> RingDesc.of(entries));
+      });
     }
     net.runFor(Duration.ofSeconds(45));
     long before = net.mesh.bytes;

@@ -38,11 +38,10 @@ final class OtherProgram implements Mesh.Listener {
   OtherProgram(GossipNet net, String name) {
     this.loop = net.time.node();
     this.end = net.mesh.joinOther(name, loop);
-    loop.execute(
-        () -> {
-          end.start(this);
-          share();
-        });
+    loop.execute(() -> {
+      end.start(this);
+      share();
+    });
   }
 
   private void share() {
@@ -58,12 +57,11 @@ final class OtherProgram implements Mesh.Listener {
 
   /** Its value gets an entry with this timestamp. */
   void write(String id, long timestamp) {
-    loop.execute(
-        () ->
-            merge(
-                InstanceDesc.of(id, id + ":80", "")
-                    .withState(InstanceState.ACTIVE)
-                    .withTimestamp(timestamp, 0)));
+    loop.execute(() ->
+        merge(
+            InstanceDesc.of(id, id + ":80", "")
+                .withState(InstanceState.ACTIVE)
+                .withTimestamp(timestamp, 0)));
   }
 
   /** Everything, as it answers a whole state. */
@@ -90,9 +88,8 @@ final class OtherProgram implements Mesh.Listener {
     long expiry = loop.world().now().minus(Duration.ofMinutes(5)).getEpochSecond();
     entries
         .values()
-        .removeIf(
-            one ->
-                one.isTombstone() && (one.timestamp() < expiry || one.timestamp() >= OVERFLOWING));
+        .removeIf(one ->
+            one.isTombstone() && (one.timestamp() < expiry || one.timestamp() >= OVERFLOWING));
   }
 
   @Override

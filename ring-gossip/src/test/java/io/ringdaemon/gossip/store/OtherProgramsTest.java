@@ -36,10 +36,9 @@ class OtherProgramsTest {
   private static final Duration SOON = Duration.ofMinutes(1);
 
   private static void forget(GossipNet.Node node, String id) {
-    node.loop.execute(
-        () -> {
-          var unused = node.store.cas(RING, ring -> ring.without(id));
-        });
+    node.loop.execute(() -> {
+      var unused = node.store.cas(RING, ring -> ring.without(id));
+    });
   }
 
   static LongStream seeds() {
@@ -275,19 +274,18 @@ class OtherProgramsTest {
     List<Event> log = new ArrayList<>();
     for (String name : List.of("a", "b", "c")) {
       GossipNet.Node node = net.new Node(name);
-      node.loop.execute(
-          () -> {
-            List<Event> own = new ArrayList<>();
-            observer(node, false, own);
-            node.loop.after(
-                Duration.ofMinutes(40),
-                () -> {
-                  own.stream()
-                      .filter(event -> event.text().contains("forgotten by"))
-                      .forEach(event -> forgetters.add(name));
-                  log.addAll(own);
-                });
-          });
+      node.loop.execute(() -> {
+        List<Event> own = new ArrayList<>();
+        observer(node, false, own);
+        node.loop.after(
+            Duration.ofMinutes(40),
+            () -> {
+              own.stream()
+                  .filter(event -> event.text().contains("forgotten by"))
+                  .forEach(event -> forgetters.add(name));
+              log.addAll(own);
+            });
+      });
     }
     List<OtherProgram> living =
         IntStream.range(0, 5).mapToObj(i -> new OtherProgram(net, "loki-" + i)).toList();
@@ -348,11 +346,10 @@ class OtherProgramsTest {
     beat(net, running, 20);
     assertThat(statuses(member)).containsExactly("suspect", "suspect", "suspect");
     List<Result<Effect>> results = new ArrayList<>();
-    node.loop.execute(
-        () ->
-            member
-                .change(new Change.ForgetUnhealthy(true), "", List.of(), "test")
-                .thenAccept(results::add));
+    node.loop.execute(() ->
+        member
+            .change(new Change.ForgetUnhealthy(true), "", List.of(), "test")
+            .thenAccept(results::add));
     net.runFor(Duration.ofSeconds(1));
     assertThat(results.get(0).why()).contains("can't reach most");
 

@@ -51,13 +51,12 @@ final class ChangeApi {
     String id = request.pathParam("id");
     requireMatchOrWholeRing(request, status, one -> one.id().equals(id));
     return change(request, status, new Change.Forget(List.of(id), false))
-        .thenApply(
-            effect -> {
-              if (effect.unknown().contains(id)) {
-                throw RingApi.unknown(status.name(), id);
-              }
-              return Json.response(200, new Forgotten(effect.forgotten()));
-            });
+        .thenApply(effect -> {
+          if (effect.unknown().contains(id)) {
+            throw RingApi.unknown(status.name(), id);
+          }
+          return Json.response(200, new Forgotten(effect.forgotten()));
+        });
   }
 
   /**
@@ -119,11 +118,10 @@ final class ChangeApi {
     Leadership.Leader leader =
         status
             .leader()
-            .orElseThrow(
-                () ->
-                    new HttpProblem(
-                            409, "The ring \"" + status.name() + "\" has no leader at the moment.")
-                        .ofType("no-leader"));
+            .orElseThrow(() ->
+                new HttpProblem(
+                        409, "The ring \"" + status.name() + "\" has no leader at the moment.")
+                    .ofType("no-leader"));
     Change.Resign change = new Change.Resign(leader.instanceId(), leader.epoch());
     resignations.put(List.of(status.name(), key), new Resignation(change, status.now()));
     return change;

@@ -52,10 +52,9 @@ final class ClusterGuard {
     refuse(
         state
             .clusterTrouble()
-            .filter(
-                any ->
-                    state.snapshot().rings().stream()
-                        .allMatch(ring -> state.clusterTrouble(ring.name()).isPresent())));
+            .filter(any ->
+                state.snapshot().rings().stream()
+                    .allMatch(ring -> state.clusterTrouble(ring.name()).isPresent())));
   }
 
   private static void refuse(Optional<String> trouble) {

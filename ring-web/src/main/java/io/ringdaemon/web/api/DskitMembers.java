@@ -20,16 +20,15 @@ final class DskitMembers {
     snapshot.members().stream()
         .filter(MemberStatus::up)
         .sorted(Comparator.comparing(MemberStatus::name))
-        .forEach(
-            member -> {
-              int colon = member.addr().lastIndexOf(':');
-              members
-                  .addObject()
-                  .put("Name", member.name())
-                  .put("Addr", member.addr().substring(0, colon).replaceAll("[\\[\\]]", ""))
-                  .put("Port", Integer.parseInt(member.addr().substring(colon + 1)))
-                  .put("State", member.state().equals("alive") ? 0 : 1);
-            });
+        .forEach(member -> {
+          int colon = member.addr().lastIndexOf(':');
+          members
+              .addObject()
+              .put("Name", member.name())
+              .put("Addr", member.addr().substring(0, colon).replaceAll("[\\[\\]]", ""))
+              .put("Port", Integer.parseInt(member.addr().substring(colon + 1)))
+              .put("State", member.state().equals("alive") ? 0 : 1);
+        });
     ObjectNode store = page.putObject("Store");
     ObjectNode sizes = page.putObject("StoreSizes");
     for (KeyStatus key : keys) {

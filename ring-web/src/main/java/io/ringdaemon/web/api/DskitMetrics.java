@@ -67,15 +67,14 @@ final class DskitMetrics implements MultiCollector {
     Map<List<String>, Latency> requests = new LinkedHashMap<>();
     metrics
         .latencies("ring_daemon_store_request_seconds")
-        .forEach(
-            (values, latency) ->
-                requests.put(
-                    List.of(
-                        "primary",
-                        values.get(0),
-                        OPERATIONS.getOrDefault(values.get(1), values.get(1)),
-                        values.get(2).equals("ok") ? "200" : "500"),
-                    latency));
+        .forEach((values, latency) ->
+            requests.put(
+                List.of(
+                    "primary",
+                    values.get(0),
+                    OPERATIONS.getOrDefault(values.get(1), values.get(1)),
+                    values.get(2).equals("ok") ? "200" : "500"),
+                latency));
     all.add(
         Histograms.of(
             "kv_request_duration_seconds",

@@ -139,17 +139,16 @@ final class HealthApi {
     return new ProblemList(parts)
         .problems()
         .sorted(Comparator.comparing(it -> it.finding().level(), Comparator.reverseOrder()))
-        .map(
-            it ->
-                new Problem(
-                    it.finding().code().word(),
-                    it.finding().level().apiWord(),
-                    it.subject(),
-                    it.finding().what(),
-                    Json.orNull(it.finding().effect()),
-                    Json.orNull(it.finding().actionInTerminal()),
-                    it.subjects().stream().limit(MAX_SUBJECTS).toList(),
-                    it.part().source() == Source.FEATURE ? it.part().name() : ""))
+        .map(it ->
+            new Problem(
+                it.finding().code().word(),
+                it.finding().level().apiWord(),
+                it.subject(),
+                it.finding().what(),
+                Json.orNull(it.finding().effect()),
+                Json.orNull(it.finding().actionInTerminal()),
+                it.subjects().stream().limit(MAX_SUBJECTS).toList(),
+                it.part().source() == Source.FEATURE ? it.part().name() : ""))
         .toList();
   }
 }

@@ -18,16 +18,15 @@ final class Histograms {
   static HistogramSnapshot of(
       String name, String help, List<String> labels, Map<List<String>, Latency> series) {
     HistogramSnapshot.Builder all = HistogramSnapshot.builder().name(name).help(help);
-    series.forEach(
-        (values, latency) -> {
-          Latency.Snapshot seen = latency.snapshot();
-          all.dataPoint(
-              HistogramDataPointSnapshot.builder()
-                  .classicHistogramBuckets(ClassicHistogramBuckets.of(BOUNDS, seen.buckets()))
-                  .sum(seen.sum())
-                  .labels(Labels.of(labels, values))
-                  .build());
-        });
+    series.forEach((values, latency) -> {
+      Latency.Snapshot seen = latency.snapshot();
+      all.dataPoint(
+          HistogramDataPointSnapshot.builder()
+              .classicHistogramBuckets(ClassicHistogramBuckets.of(BOUNDS, seen.buckets()))
+              .sum(seen.sum())
+              .labels(Labels.of(labels, values))
+              .build());
+    });
     return all.build();
   }
 

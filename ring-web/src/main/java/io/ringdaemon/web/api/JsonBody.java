@@ -114,12 +114,11 @@ public final class JsonBody {
     }
     return Optional.of(
         parseDuration(scalar(field), min, max)
-            .orElseThrow(
-                () ->
-                    wrong(
-                        field,
-                        "a duration from %s to %s"
-                            .formatted(GoDuration.print(min), GoDuration.print(max)))));
+            .orElseThrow(() ->
+                wrong(
+                    field,
+                    "a duration from %s to %s"
+                        .formatted(GoDuration.print(min), GoDuration.print(max)))));
   }
 
   /** Empty unless {@code text} is a duration or a number of seconds within the limits. */

@@ -119,13 +119,9 @@ final class LeaderApi {
         leadership.obstacle().map(Obstacle::text).orElse(null),
         status
             .predecessor()
-            .map(
-                before ->
-                    new Previous(
-                        before.leaderId(),
-                        before.epoch(),
-                        Json.time(before.until()),
-                        before.ended()))
+            .map(before ->
+                new Previous(
+                    before.leaderId(), before.epoch(), Json.time(before.until()), before.ended()))
             .orElse(null));
   }
 
@@ -137,18 +133,17 @@ final class LeaderApi {
     RingStatus status = standing(request);
     return service
         .lease(status.name(), holder(request))
-        .thenApply(
-            answer ->
-                Json.response(
-                    200,
-                    new Lease(
-                        status.name(),
-                        answer.granted(),
-                        service.ring(status.name()).flatMap(RingStatus::leaderId).orElse(null),
-                        answer.epoch(),
-                        answer.granted() ? WorkLease.LEASE.toMillis() : 0,
-                        answer.pause().toMillis(),
-                        Json.orNull(answer.reason()))));
+        .thenApply(answer ->
+            Json.response(
+                200,
+                new Lease(
+                    status.name(),
+                    answer.granted(),
+                    service.ring(status.name()).flatMap(RingStatus::leaderId).orElse(null),
+                    answer.epoch(),
+                    answer.granted() ? WorkLease.LEASE.toMillis() : 0,
+                    answer.pause().toMillis(),
+                    Json.orNull(answer.reason()))));
   }
 
   /** Releases the lease of {@code ?holder=}. */
@@ -156,14 +151,12 @@ final class LeaderApi {
     RingStatus status = standing(request);
     return service
         .release(status.name(), holder(request))
-        .thenApply(
-            held -> {
-              if (!held) {
-                throw HttpProblem.notFound("This holder has no lease on this node.")
-                    .ofType("no-lease");
-              }
-              return Response.empty(204);
-            });
+        .thenApply(held -> {
+          if (!held) {
+            throw HttpProblem.notFound("This holder has no lease on this node.").ofType("no-lease");
+          }
+          return Response.empty(204);
+        });
   }
 
   private static String holder(Request request) {
@@ -197,14 +190,13 @@ final class LeaderApi {
   private static Leadership leadership(RingStatus status) {
     return status
         .leadership()
-        .orElseThrow(
-            () ->
-                HttpProblem.notFound(
-                        (status.ring().options().isOfApplications()
-                                ? "No process of the ring \"%s\" stands for election. See docs/leader.md."
-                                : "Leader election is off for the ring \"%s\". See leader_election.enabled.")
-                            .formatted(status.name()))
-                    .ofType("no-election"));
+        .orElseThrow(() ->
+            HttpProblem.notFound(
+                    (status.ring().options().isOfApplications()
+                            ? "No process of the ring \"%s\" stands for election. See docs/leader.md."
+                            : "Leader election is off for the ring \"%s\". See leader_election.enabled.")
+                        .formatted(status.name()))
+                .ofType("no-election"));
   }
 
   /** For load balancers: 200 if this node or one of its processes leads, 503 if not. */

@@ -34,12 +34,11 @@ record Lookup(String name, Finder finder) {
     }
     Operation known =
         Operation.named(name)
-            .orElseThrow(
-                () ->
-                    HttpProblem.invalidParameter(
-                        "operation",
-                        "Unknown operation \"%s\": use live, holders, read, write, write-no-extend or reporting."
-                            .formatted(name)));
+            .orElseThrow(() ->
+                HttpProblem.invalidParameter(
+                    "operation",
+                    "Unknown operation \"%s\": use live, holders, read, write, write-no-extend or reporting."
+                        .formatted(name)));
     return new Lookup(name, (ring, key) -> ring.owners(key, known));
   }
 

@@ -67,10 +67,9 @@ final class NodeApi {
     private static Joined of(Map<String, String> outcome) {
       List<JoinResult> results =
           outcome.entrySet().stream()
-              .map(
-                  one ->
-                      new JoinResult(
-                          one.getKey(), one.getValue().isEmpty(), Json.orNull(one.getValue())))
+              .map(one ->
+                  new JoinResult(
+                      one.getKey(), one.getValue().isEmpty(), Json.orNull(one.getValue())))
               .toList();
       return new Joined((int) results.stream().filter(JoinResult::connected).count(), results);
     }
@@ -129,22 +128,20 @@ final class NodeApi {
     log.log(System.Logger.Level.INFO, "leaving: asked by " + request.actor());
     service
         .leave()
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                log.log(System.Logger.Level.ERROR, "leaving failed", failure);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            log.log(System.Logger.Level.ERROR, "leaving failed", failure);
+          }
+        });
     return Json.response(202, new Status("leaving"));
   }
 
   Response live(Request request) {
     service
         .notLive()
-        .ifPresent(
-            reason -> {
-              throw new HttpProblem(503, "Not live: " + reason).ofType("not-live");
-            });
+        .ifPresent(reason -> {
+          throw new HttpProblem(503, "Not live: " + reason).ofType("not-live");
+        });
     return Response.text(200, "live\n");
   }
 
@@ -159,12 +156,10 @@ final class NodeApi {
       StringBuilder text = new StringBuilder("ready\n");
       snapshot
           .rings()
-          .forEach(
-              ring ->
-                  ring.alerts()
-                      .forEach(
-                          alert ->
-                              text.append("ring %s: %s\n".formatted(ring.name(), alert.what()))));
+          .forEach(ring ->
+              ring.alerts()
+                  .forEach(
+                      alert -> text.append("ring %s: %s\n".formatted(ring.name(), alert.what()))));
       return Response.text(200, text.toString());
     }
     throw new HttpProblem(503, "Not ready: " + String.join("; ", reasons))

@@ -54,9 +54,8 @@ final class OpenApi {
     List<ApiPage.Shape> shapes = new ArrayList<>();
     Document.TREE
         .at("/components/schemas")
-        .forEachEntry(
-            (name, schema) ->
-                shapes.add(new ApiPage.Shape(name, word(schema, "description"), fields(schema))));
+        .forEachEntry((name, schema) ->
+            shapes.add(new ApiPage.Shape(name, word(schema, "description"), fields(schema))));
     return Response.html(
         200,
         ApiPage.render(
@@ -71,14 +70,12 @@ final class OpenApi {
     List<ApiPage.Operation> operations = new ArrayList<>();
     Document.TREE
         .path("paths")
-        .forEachEntry(
-            (path, methods) ->
-                methods.forEachEntry(
-                    (method, operation) -> {
-                      if (operation.at("/tags/0").equals(tag.path("name"))) {
-                        operations.add(operation(method, path, operation));
-                      }
-                    }));
+        .forEachEntry((path, methods) ->
+            methods.forEachEntry((method, operation) -> {
+              if (operation.at("/tags/0").equals(tag.path("name"))) {
+                operations.add(operation(method, path, operation));
+              }
+            }));
     return new ApiPage.Section(word(tag, "name"), word(tag, "description"), operations);
   }
 
@@ -86,29 +83,27 @@ final class OpenApi {
     List<ApiPage.Field> params = new ArrayList<>();
     operation
         .path("parameters")
-        .forEach(
-            given -> {
-              JsonNode param = resolved(given);
-              params.add(
-                  new ApiPage.Field(
-                      word(param, "name"),
-                      kind(param.path("schema")),
-                      param.path("required").asBoolean(false),
-                      word(param, "description")));
-            });
+        .forEach(given -> {
+          JsonNode param = resolved(given);
+          params.add(
+              new ApiPage.Field(
+                  word(param, "name"),
+                  kind(param.path("schema")),
+                  param.path("required").asBoolean(false),
+                  word(param, "description")));
+        });
     List<ApiPage.Kind> body = kinds(operation.at("/requestBody/content"));
     List<ApiPage.DocumentedResponse> answers = new ArrayList<>();
     operation
         .path("responses")
-        .forEachEntry(
-            (status, given) -> {
-              JsonNode answer = resolved(given);
-              answers.add(
-                  new ApiPage.DocumentedResponse(
-                      status.equals("default") ? "others" : status,
-                      word(answer, "description"),
-                      kinds(answer.path("content"))));
-            });
+        .forEachEntry((status, given) -> {
+          JsonNode answer = resolved(given);
+          answers.add(
+              new ApiPage.DocumentedResponse(
+                  status.equals("default") ? "others" : status,
+                  word(answer, "description"),
+                  kinds(answer.path("content"))));
+        });
     return new ApiPage.Operation(
         word(operation, "operationId"),
         method.toUpperCase(Locale.ROOT),
@@ -132,11 +127,10 @@ final class OpenApi {
 
   private static List<ApiPage.Kind> kinds(JsonNode content) {
     List<ApiPage.Kind> kinds = new ArrayList<>();
-    content.forEachEntry(
-        (media, one) -> {
-          ApiPage.Kind kind = kind(one.path("schema"));
-          kinds.add(kind.shape().isEmpty() ? new ApiPage.Kind(media, "") : kind);
-        });
+    content.forEachEntry((media, one) -> {
+      ApiPage.Kind kind = kind(one.path("schema"));
+      kinds.add(kind.shape().isEmpty() ? new ApiPage.Kind(media, "") : kind);
+    });
     return kinds;
   }
 
@@ -146,11 +140,10 @@ final class OpenApi {
     List<ApiPage.Field> fields = new ArrayList<>();
     schema
         .path("properties")
-        .forEachEntry(
-            (name, type) ->
-                fields.add(
-                    new ApiPage.Field(
-                        name, kind(type), required.contains(name), word(type, "description"))));
+        .forEachEntry((name, type) ->
+            fields.add(
+                new ApiPage.Field(
+                    name, kind(type), required.contains(name), word(type, "description"))));
     for (JsonNode value : schema.path("oneOf")) {
       fields.add(
           new ApiPage.Field(

@@ -63,15 +63,12 @@ final class OwnersApi {
     Optional<String> given =
         query
             .first("key")
-            .or(
-                () ->
-                    request
-                        .header("x-ring-key")
-                        .map(
-                            text ->
-                                new String(
-                                    text.getBytes(StandardCharsets.ISO_8859_1),
-                                    StandardCharsets.UTF_8)));
+            .or(() ->
+                request
+                    .header("x-ring-key")
+                    .map(text ->
+                        new String(
+                            text.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8)));
     if (given.isPresent() == query.has("token")) {
       throw HttpProblem.invalidParameter(
           "key", "Give either \"key\" (text) or \"token\" (0 to 4294967295).");

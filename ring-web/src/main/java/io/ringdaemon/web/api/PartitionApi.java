@@ -99,15 +99,14 @@ final class PartitionApi {
         200,
         new Rings(
             service.snapshot().partitionRings().stream()
-                .map(
-                    status ->
-                        new Summary(
-                            status.name(),
-                            status.ring().version(),
-                            status.ring().partitions().size(),
-                            status.ring().active().instanceCount(),
-                            status.unowned().size(),
-                            status.store()))
+                .map(status ->
+                    new Summary(
+                        status.name(),
+                        status.ring().version(),
+                        status.ring().partitions().size(),
+                        status.ring().active().instanceCount(),
+                        status.unowned().size(),
+                        status.store()))
                 .toList()));
   }
 
@@ -115,11 +114,9 @@ final class PartitionApi {
     String name = request.pathParam("name");
     return service
         .partitionRing(name)
-        .orElseThrow(
-            () ->
-                HttpProblem.notFound(
-                        "There's no partition ring \"%s\" on this node.".formatted(name))
-                    .ofType("unknown-ring"));
+        .orElseThrow(() ->
+            HttpProblem.notFound("There's no partition ring \"%s\" on this node.".formatted(name))
+                .ofType("unknown-ring"));
   }
 
   Response ring(Request request) {
@@ -261,13 +258,11 @@ final class PartitionApi {
     Edit edit = Json.read(request.body().text(), Edit.class);
     Optional<PartitionState> state =
         Optional.ofNullable(edit.state())
-            .map(
-                word ->
-                    PartitionState.named(word)
-                        .orElseThrow(
-                            () ->
-                                HttpProblem.invalidParameter(
-                                    "state", "Unknown state: use active, inactive or pending.")));
+            .map(word ->
+                PartitionState.named(word)
+                    .orElseThrow(() ->
+                        HttpProblem.invalidParameter(
+                            "state", "Unknown state: use active, inactive or pending.")));
     boolean exists = status.ring().partition(number).isPresent();
     if (!exists && !state.equals(Optional.of(PartitionState.PENDING))) {
       throw unknown(status, number);

@@ -127,9 +127,8 @@ public final class PrometheusMetrics implements Metrics {
       family.passing =
           () ->
               service.snapshot().rings().stream()
-                  .filter(
-                      ring ->
-                          ring.ring().options().isOfApplications() && ring.leadership().isPresent())
+                  .filter(ring ->
+                      ring.ring().options().isOfApplications() && ring.leadership().isPresent())
                   .collect(
                       Collectors.toMap(
                           ring -> List.of(ring.name()), ring -> () -> value.applyAsDouble(ring)));
@@ -159,10 +158,8 @@ public final class PrometheusMetrics implements Metrics {
         .name(name)
         .help(help)
         .labelNames(array(labels))
-        .callback(
-            callback ->
-                family.series.forEach(
-                    (values, sum) -> callback.call(sum.doubleValue(), array(values))))
+        .callback(callback ->
+            family.series.forEach((values, sum) -> callback.call(sum.doubleValue(), array(values))))
         .register(registry);
     return family;
   }
@@ -173,14 +170,11 @@ public final class PrometheusMetrics implements Metrics {
         .name(name)
         .help(help)
         .labelNames(array(labels))
-        .callback(
-            callback ->
-                Stream.of(family.series, family.passing.get())
-                    .forEach(
-                        series ->
-                            series.forEach(
-                                (values, value) ->
-                                    callback.call(value.getAsDouble(), array(values)))))
+        .callback(callback ->
+            Stream.of(family.series, family.passing.get())
+                .forEach(series ->
+                    series.forEach(
+                        (values, value) -> callback.call(value.getAsDouble(), array(values)))))
         .register(registry);
     return family;
   }

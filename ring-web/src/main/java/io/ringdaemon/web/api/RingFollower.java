@@ -44,14 +44,13 @@ final class RingFollower {
     if (stopped) {
       next.cancel(false); // the client went meanwhile
     }
-    next.whenComplete(
-        (later, failure) -> {
-          if (failure == null) {
-            next(later);
-          } else if (!stopped) {
-            sink.end();
-          }
-        });
+    next.whenComplete((later, failure) -> {
+      if (failure == null) {
+        next(later);
+      } else if (!stopped) {
+        sink.end();
+      }
+    });
   }
 
   private void stop() {

@@ -91,14 +91,13 @@ final class RingMetrics implements MultiCollector {
     snapshot.partitionRings().forEach(status -> partitions(gauges, status));
     for (MemberStatus peer : snapshot.members()) {
       peer.roundTrip()
-          .ifPresent(
-              time ->
-                  gauges.add(
-                      "ring_daemon_peer_round_trip_seconds",
-                      "The shortest round trip of the latest pings to a peer.",
-                      time.toNanos() / 1e9,
-                      "peer",
-                      peer.name()));
+          .ifPresent(time ->
+              gauges.add(
+                  "ring_daemon_peer_round_trip_seconds",
+                  "The shortest round trip of the latest pings to a peer.",
+                  time.toNanos() / 1e9,
+                  "peer",
+                  peer.name()));
     }
     return gauges.snapshots();
   }
@@ -109,16 +108,15 @@ final class RingMetrics implements MultiCollector {
     list.problems()
         .map(ProblemList.Problem::finding)
         .forEach(it -> counts.merge(Map.entry(it.code(), it.level()), 1, Integer::sum));
-    counts.forEach(
-        (kind, count) ->
-            gauges.add(
-                "ring_daemon_problems",
-                "Problems that status shows, by code and level.",
-                count,
-                "code",
-                kind.getKey().word(),
-                "level",
-                kind.getValue().apiWord()));
+    counts.forEach((kind, count) ->
+        gauges.add(
+            "ring_daemon_problems",
+            "Problems that status shows, by code and level.",
+            count,
+            "code",
+            kind.getKey().word(),
+            "level",
+            kind.getValue().apiWord()));
   }
 
   private static void partitions(Gauges gauges, PartitionRingStatus status) {
@@ -145,22 +143,19 @@ final class RingMetrics implements MultiCollector {
     String name = status.name();
     List<Instance> all = status.ring().instances();
     byState(all)
-        .forEach(
-            (state, some) -> {
-              String[] labels = {"name", name, "state", state};
-              gauges.add("ring_members", "Number of members in the ring", some.size(), labels);
-              gauges.add(
-                  "ring_oldest_member_timestamp",
-                  "Timestamp of the oldest member in the ring.",
-                  some.stream()
-                      .mapToDouble(
-                          one ->
-                              status.lastContact().heartbeat(one, status.now()).toEpochMilli()
-                                  / 1e3)
-                      .min()
-                      .orElse(0),
-                  labels);
-            });
+        .forEach((state, some) -> {
+          String[] labels = {"name", name, "state", state};
+          gauges.add("ring_members", "Number of members in the ring", some.size(), labels);
+          gauges.add(
+              "ring_oldest_member_timestamp",
+              "Timestamp of the oldest member in the ring.",
+              some.stream()
+                  .mapToDouble(
+                      one -> status.lastContact().heartbeat(one, status.now()).toEpochMilli() / 1e3)
+                  .min()
+                  .orElse(0),
+              labels);
+        });
     gauges.add(
         "ring_tokens_total",
         "Number of tokens in the ring.",
@@ -206,21 +201,19 @@ final class RingMetrics implements MultiCollector {
             .collect(Collectors.groupingBy(Instance::zone, TreeMap::new, Collectors.toList()));
     byZone.entrySet().stream()
         .limit(MAX_ZONES)
-        .forEach(
-            zone ->
-                byState(zone.getValue())
-                    .forEach(
-                        (state, some) ->
-                            gauges.add(
-                                "ring_zone_members",
-                                "Number of members in the ring, by zone.",
-                                some.size(),
-                                "name",
-                                name,
-                                "zone",
-                                zone.getKey(),
-                                "state",
-                                state)));
+        .forEach(zone ->
+            byState(zone.getValue())
+                .forEach((state, some) ->
+                    gauges.add(
+                        "ring_zone_members",
+                        "Number of members in the ring, by zone.",
+                        some.size(),
+                        "name",
+                        name,
+                        "zone",
+                        zone.getKey(),
+                        "state",
+                        state)));
   }
 
   private static Map<String, List<Instance>> byState(List<Instance> all) {

@@ -106,13 +106,12 @@ final class RingPoll {
     CompletableFuture<RingStatus> change =
         state.changed(status.name(), index, wait).toCompletableFuture();
     CompletableFuture<Response> answer = change.thenApply(later -> withIndex(later, toResponse));
-    answer.whenComplete(
-        (response, failure) -> {
-          waiting.decrementAndGet();
-          if (answer.isCancelled()) {
-            change.cancel(false);
-          }
-        });
+    answer.whenComplete((response, failure) -> {
+      waiting.decrementAndGet();
+      if (answer.isCancelled()) {
+        change.cancel(false);
+      }
+    });
     return answer;
   }
 
@@ -127,10 +126,9 @@ final class RingPoll {
         ? PageRoutes.firstRing(state.snapshot())
         : state
             .ring(name.get())
-            .orElseThrow(
-                () ->
-                    request.mayRead()
-                        ? unknown(request, name.get())
-                        : HttpProblem.notFound("There's no such ring.").ofType("unknown-ring"));
+            .orElseThrow(() ->
+                request.mayRead()
+                    ? unknown(request, name.get())
+                    : HttpProblem.notFound("There's no such ring.").ofType("unknown-ring"));
   }
 }

@@ -73,13 +73,12 @@ final class Scrapes {
     }
     List<GaugeDataPointSnapshot> all = gauge.getDataPoints();
     return IntStream.iterate(0, from -> from < all.size(), from -> from + SERIES_PER_PART)
-        .mapToObj(
-            from ->
-                new Part(
-                    new GaugeSnapshot(
-                        gauge.getMetadata(),
-                        all.subList(from, Math.min(all.size(), from + SERIES_PER_PART))),
-                    from == 0));
+        .mapToObj(from ->
+            new Part(
+                new GaugeSnapshot(
+                    gauge.getMetadata(),
+                    all.subList(from, Math.min(all.size(), from + SERIES_PER_PART))),
+                from == 0));
   }
 
   private static byte[] text(Part part) {

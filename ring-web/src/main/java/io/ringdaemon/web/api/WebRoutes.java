@@ -100,11 +100,8 @@ public final class WebRoutes {
         .get("/clients/README.md", page(pages::docs))
         .get(
             "/docs/{path...}",
-            page(
-                request ->
-                    request.path().equals("/docs/search.json")
-                        ? searchedPages()
-                        : pages.docs(request)))
+            page(request ->
+                request.path().equals("/docs/search.json") ? searchedPages() : pages.docs(request)))
         .get("/watch", now(pages::watch))
         .get("/assets/{file}", now(pages::asset));
   }

@@ -63,12 +63,11 @@ final class ApplicationLayout {
     Spread spread = ring.options().spread().orElseThrow();
     List<String> others =
         ring.instances().stream()
-            .filter(
-                one ->
-                    one.desc()
-                        .registrant()
-                        .filter(it -> it.replicas() != replicas || it.spread() != spread)
-                        .isPresent())
+            .filter(one ->
+                one.desc()
+                    .registrant()
+                    .filter(it -> it.replicas() != replicas || it.spread() != spread)
+                    .isPresent())
             .map(Instance::id)
             .toList();
     return others.isEmpty()

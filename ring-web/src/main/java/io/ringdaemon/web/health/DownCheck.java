@@ -156,10 +156,9 @@ final class DownCheck extends RingCheck {
     return status
         .predecessor()
         .filter(before -> !before.ended())
-        .flatMap(
-            before ->
-                down(before.leaderId())
-                    .filter(one -> before.until().isAfter(one.health().since().minus(DETECTION))));
+        .flatMap(before ->
+            down(before.leaderId())
+                .filter(one -> before.until().isAfter(one.health().since().minus(DETECTION))));
   }
 
   /** Instances that are cut off look as if they were down, and may have a leader. */

@@ -47,19 +47,16 @@ public final class ForgetDoubts {
         "so forgetting won't bring back its vote. To replace it, follow docs/voters.md.";
     String name = Wording.shown(down.id());
     if (status.voters().stream()
-        .anyMatch(
-            it ->
-                !down.host().isEmpty()
-                    && RingStatus.hostOf(it, status.ring()).equals(down.host()))) {
+        .anyMatch(it ->
+            !down.host().isEmpty() && RingStatus.hostOf(it, status.ring()).equals(down.host()))) {
       return Optional.of(name + " stays a voter, " + advice);
     }
     return status.voters().stream()
         .filter(it -> !down.host().isEmpty() && RingStatus.hostOf(it, status.ring()).isEmpty())
         .findFirst()
-        .map(
-            it ->
-                "%s may be the voter at %s. It would stay one, %s"
-                    .formatted(name, Wording.shown(it.address()), advice));
+        .map(it ->
+            "%s may be the voter at %s. It would stay one, %s"
+                .formatted(name, Wording.shown(it.address()), advice));
   }
 
   /** Whether this node sees none of several others, so the cause is probably here. */

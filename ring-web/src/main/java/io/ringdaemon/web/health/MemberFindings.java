@@ -93,12 +93,11 @@ public final class MemberFindings {
         dead.stream()
             .filter(it -> !reported.contains(it))
             .collect(Collectors.partitioningBy(this::hasInstanceOrVote));
-    down.forEach(
-        (isNeeded, names) -> {
-          if (!names.isEmpty()) {
-            findings.add(0, down(names, isNeeded));
-          }
-        });
+    down.forEach((isNeeded, names) -> {
+      if (!names.isEmpty()) {
+        findings.add(0, down(names, isNeeded));
+      }
+    });
     List<String> suspects = named("suspect").stream().filter(it -> !reported.contains(it)).toList();
     if (!suspects.isEmpty()) {
       findings.add(
@@ -125,11 +124,10 @@ public final class MemberFindings {
 
   private boolean hasInstanceOrVote(String node) {
     return now.rings().stream()
-        .anyMatch(
-            ring ->
-                ring.voters().stream().anyMatch(it -> it.node().equals(node))
-                    || ring.ring().instances().stream()
-                        .anyMatch(it -> it.host().equals(node) && !it.health().restarting()));
+        .anyMatch(ring ->
+            ring.voters().stream().anyMatch(it -> it.node().equals(node))
+                || ring.ring().instances().stream()
+                    .anyMatch(it -> it.host().equals(node) && !it.health().restarting()));
   }
 
   private static Finding down(List<String> names, boolean isNeeded) {

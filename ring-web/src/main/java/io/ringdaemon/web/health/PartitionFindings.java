@@ -52,15 +52,14 @@ public final class PartitionFindings {
     findings.addAll(status.problems());
     status
         .keyHashDiffers()
-        .ifPresent(
-            text ->
-                add(
-                    ProblemCode.SETTINGS_DIFFER,
-                    Level.ALARM,
-                    "settings differ",
-                    Wording.sentence(text),
-                    "",
-                    ""));
+        .ifPresent(text ->
+            add(
+                ProblemCode.SETTINGS_DIFFER,
+                Level.ALARM,
+                "settings differ",
+                Wording.sentence(text),
+                "",
+                ""));
     if (findings.isEmpty()) {
       long active = in(PartitionState.ACTIVE).size();
       add(
@@ -160,9 +159,8 @@ public final class PartitionFindings {
   private List<Integer> longPending() {
     return ring.partitions().stream()
         .filter(partition -> partition.state() == PartitionState.PENDING)
-        .filter(
-            partition ->
-                status.now().getEpochSecond() - partition.stateSince() > LONG_PENDING_SECONDS)
+        .filter(partition ->
+            status.now().getEpochSecond() - partition.stateSince() > LONG_PENDING_SECONDS)
         .map(PartitionDesc::number)
         .toList();
   }

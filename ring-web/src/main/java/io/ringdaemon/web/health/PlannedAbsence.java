@@ -82,9 +82,8 @@ public final class PlannedAbsence {
     }
     List<String> off =
         ends.keySet().stream()
-            .filter(
-                host ->
-                    snapshot.members().stream().noneMatch(it -> it.up() && it.name().equals(host)))
+            .filter(host ->
+                snapshot.members().stream().noneMatch(it -> it.up() && it.name().equals(host)))
             .toList();
     long silent =
         snapshot.rings().stream()

@@ -123,10 +123,8 @@ public record ProblemList(List<Part> parts) {
   private ProblemList map(UnaryOperator<Finding> change) {
     return new ProblemList(
         parts.stream()
-            .map(
-                it ->
-                    new Part(
-                        it.source, it.name, it.path, it.findings.stream().map(change).toList()))
+            .map(it ->
+                new Part(it.source, it.name, it.path, it.findings.stream().map(change).toList()))
             .toList());
   }
 

@@ -125,12 +125,11 @@ public final class StateOfWork {
   /** Whether the hosts that look down may be working, out of this host's reach. */
   public boolean mayBeCutOff() {
     return rings.stream()
-        .anyMatch(
-            ring ->
-                ring.leader().isEmpty()
-                    ? LeaderCheck.mayBeLedElsewhere(ring)
-                    : ring.leadership().filter(it -> it.strength().equals("advisory")).isPresent()
-                        && 2 * LeaderCheck.countDown(ring) > ring.ring().instances().size());
+        .anyMatch(ring ->
+            ring.leader().isEmpty()
+                ? LeaderCheck.mayBeLedElsewhere(ring)
+                : ring.leadership().filter(it -> it.strength().equals("advisory")).isPresent()
+                    && 2 * LeaderCheck.countDown(ring) > ring.ring().instances().size());
   }
 
   /**

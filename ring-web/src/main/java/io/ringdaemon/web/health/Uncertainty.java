@@ -14,12 +14,11 @@ public final class Uncertainty {
   /** A sentence; empty if this daemon's view is as good as any other's. */
   public static Optional<String> of(Snapshot now) {
     return ofStart(now)
-        .or(
-            () ->
-                now.rings().stream()
-                    .flatMap(ring -> cause(ring).stream())
-                    .findFirst()
-                    .map(Uncertainty::sentence));
+        .or(() ->
+            now.rings().stream()
+                .flatMap(ring -> cause(ring).stream())
+                .findFirst()
+                .map(Uncertainty::sentence));
   }
 
   /** Only the causes that no ring reports as a problem. */

@@ -25,10 +25,9 @@ final class Conditional {
     boolean matches =
         Arrays.stream(ifNoneMatch.get().split(","))
             .map(String::strip)
-            .anyMatch(
-                candidate ->
-                    candidate.equals("*")
-                        || withoutWeakPrefix(candidate).equals(withoutWeakPrefix(tag)));
+            .anyMatch(candidate ->
+                candidate.equals("*")
+                    || withoutWeakPrefix(candidate).equals(withoutWeakPrefix(tag)));
     return matches ? Response.empty(304).with(withoutType(response.headers())) : response;
   }
 

@@ -259,26 +259,25 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     CompletableFuture<Response> pending = shared.handler.handle(request).toCompletableFuture();
     pendingResponse = pending;
     long ended = now(ctx);
-    pending.whenComplete(
-        (response, failure) -> {
-          Response sent = failure == null ? response : toResponse(failure);
-          long pause =
-              ended - began > COSTLY_PAGE && isPage(sent)
-                  ? shared.longAnswers.pauseAfter(began, ended)
-                  : 0;
-          if (pause > 0) { // its client can't ask for the next one meanwhile
-            ctx.executor()
-                .schedule(
-                    () -> runOrClose(ctx, () -> onResponse(ctx, incoming, sent)),
-                    pause,
-                    TimeUnit.NANOSECONDS);
-          } else if (ctx.executor().inEventLoop()) {
-            runOrClose(ctx, () -> onResponse(ctx, incoming, sent));
-          } else {
-            ctx.executor()
-                .execute(() -> runInOrder(ctx, incoming, () -> onResponse(ctx, incoming, sent)));
-          }
-        });
+    pending.whenComplete((response, failure) -> {
+      Response sent = failure == null ? response : toResponse(failure);
+      long pause =
+          ended - began > COSTLY_PAGE && isPage(sent)
+              ? shared.longAnswers.pauseAfter(began, ended)
+              : 0;
+      if (pause > 0) { // its client can't ask for the next one meanwhile
+        ctx.executor()
+            .schedule(
+                () -> runOrClose(ctx, () -> onResponse(ctx, incoming, sent)),
+                pause,
+                TimeUnit.NANOSECONDS);
+      } else if (ctx.executor().inEventLoop()) {
+        runOrClose(ctx, () -> onResponse(ctx, incoming, sent));
+      } else {
+        ctx.executor()
+            .execute(() -> runInOrder(ctx, incoming, () -> onResponse(ctx, incoming, sent)));
+      }
+    });
   }
 
   private static boolean isPage(Response response) {
@@ -450,11 +449,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
     ChannelFuture written =
         message instanceof ByteBuf bytes ? writeDirectly(ctx, bytes) : ctx.writeAndFlush(message);
-    written.addListener(
-        done -> {
-          shared.unsent.addAndGet(-size);
-          onWritten(ctx, done.isSuccess(), last);
-        });
+    written.addListener(done -> {
+      shared.unsent.addAndGet(-size);
+      onWritten(ctx, done.isSuccess(), last);
+    });
   }
 
   /** Skips all handlers above TLS. A time limit is needed only if the socket's buffer is full. */
@@ -491,11 +489,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             shared,
             chunks,
             end ->
-                end.addListener(
-                    done -> {
-                      endChunks();
-                      onWritten(ctx, done.isSuccess(), last);
-                    }));
+                end.addListener(done -> {
+                  endChunks();
+                  onWritten(ctx, done.isSuccess(), last);
+                }));
     chunkedResponse = started; // releases the chunks when the channel is closed
     shared.chunkedResponses.incrementAndGet();
     ResponseCompressor.expect(ctx.pipeline(), request.acceptEncoding);

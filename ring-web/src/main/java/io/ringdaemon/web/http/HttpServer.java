@@ -91,10 +91,9 @@ public final class HttpServer {
     this.shared = new SharedState(handler, limits, metrics, () -> stopping);
     NettyMetrics.register(metrics, group);
     // Netty wakes up an event loop every second unless a task is scheduled.
-    group.forEach(
-        loop -> {
-          var unused = loop.scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.HOURS);
-        });
+    group.forEach(loop -> {
+      var unused = loop.scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.HOURS);
+    });
   }
 
   /**
@@ -110,17 +109,16 @@ public final class HttpServer {
       return bound;
     }
     ChannelFuture binding = bootstrap().bind(address);
-    binding.addListener(
-        done -> {
-          Throwable cause = done.cause();
-          if (cause == null) {
-            Channel listening = binding.channel();
-            shared.connections().add(listening);
-            bound.complete((InetSocketAddress) listening.localAddress());
-          } else {
-            bound.completeExceptionally(cannotListen(host, port, cause));
-          }
-        });
+    binding.addListener(done -> {
+      Throwable cause = done.cause();
+      if (cause == null) {
+        Channel listening = binding.channel();
+        shared.connections().add(listening);
+        bound.complete((InetSocketAddress) listening.localAddress());
+      } else {
+        bound.completeExceptionally(cannotListen(host, port, cause));
+      }
+    });
     return bound;
   }
 
@@ -136,15 +134,14 @@ public final class HttpServer {
     shared
         .connections()
         .close(channel -> !(channel instanceof SocketChannel))
-        .addListener(
-            closed -> {
-              shared.connections().forEach(it -> it.pipeline().fireUserEventTriggered(Event.STOP));
-              CompletableFuture<Boolean> finished = new CompletableFuture<>();
-              shared.connections().newCloseFuture().addListener(done -> finished.complete(true));
-              finished
-                  .completeOnTimeout(false, limits.grace().toMillis(), TimeUnit.MILLISECONDS)
-                  .thenRun(this::end);
-            });
+        .addListener(closed -> {
+          shared.connections().forEach(it -> it.pipeline().fireUserEventTriggered(Event.STOP));
+          CompletableFuture<Boolean> finished = new CompletableFuture<>();
+          shared.connections().newCloseFuture().addListener(done -> finished.complete(true));
+          finished
+              .completeOnTimeout(false, limits.grace().toMillis(), TimeUnit.MILLISECONDS)
+              .thenRun(this::end);
+        });
     return stopped;
   }
 

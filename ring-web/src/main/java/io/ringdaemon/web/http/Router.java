@@ -281,25 +281,23 @@ public final class Router implements HttpHandler {
     Exchange exchange =
         new Exchange(request.withClient(answer::isCancelled), match.segments, match.route);
     CompletionStage<Response> work = attempt(exchange::begin);
-    work.whenComplete(
-        (response, failure) -> {
-          try {
-            Response sent =
-                failure == null
-                    ? Conditional.of(request, response)
-                    : onFailure(exchange.request, failure);
-            exchange.recordResult(sent, failure);
-            answer.complete(request.method().equals("OPTIONS") ? exchange.headOf(sent) : sent);
-          } catch (RuntimeException bug) {
-            answer.completeExceptionally(bug); // otherwise the client would wait forever
-          }
-        });
-    answer.whenComplete(
-        (response, failure) -> {
-          if (answer.isCancelled()) {
-            exchange.cancel();
-          }
-        });
+    work.whenComplete((response, failure) -> {
+      try {
+        Response sent =
+            failure == null
+                ? Conditional.of(request, response)
+                : onFailure(exchange.request, failure);
+        exchange.recordResult(sent, failure);
+        answer.complete(request.method().equals("OPTIONS") ? exchange.headOf(sent) : sent);
+      } catch (RuntimeException bug) {
+        answer.completeExceptionally(bug); // otherwise the client would wait forever
+      }
+    });
+    answer.whenComplete((response, failure) -> {
+      if (answer.isCancelled()) {
+        exchange.cancel();
+      }
+    });
     return answer;
   }
 
@@ -358,10 +356,9 @@ public final class Router implements HttpHandler {
     CompletionStage<Response> begin() {
       guard
           .check(request)
-          .ifPresent(
-              refused -> {
-                throw refused;
-              });
+          .ifPresent(refused -> {
+            throw refused;
+          });
       CompletableFuture<Identity> identification =
           gate.identify(request, access, roleMatters(route, access)).toCompletableFuture();
       return identification.isDone()
@@ -400,12 +397,11 @@ public final class Router implements HttpHandler {
 
       return routed
           .withWholeBody()
-          .thenCompose(
-              whole -> {
-                request = request.withBody(AuditLog.shortened(whole.body())); // for the audit log
-                work = attempt(() -> action.handler.handle(whole));
-                return work;
-              });
+          .thenCompose(whole -> {
+            request = request.withBody(AuditLog.shortened(whole.body())); // for the audit log
+            work = attempt(() -> action.handler.handle(whole));
+            return work;
+          });
     }
 
     private RouteMetrics createMetrics(int status) {

@@ -35,11 +35,8 @@ public record Address(String path, Map<String, String> query) {
     return query.isEmpty()
         ? path
         : query.entrySet().stream()
-            .map(
-                it ->
-                    PercentEncoding.encode(it.getKey())
-                        + "="
-                        + PercentEncoding.encode(it.getValue()))
+            .map(it ->
+                PercentEncoding.encode(it.getKey()) + "=" + PercentEncoding.encode(it.getValue()))
             .collect(Collectors.joining("&", path + "?", ""));
   }
 }

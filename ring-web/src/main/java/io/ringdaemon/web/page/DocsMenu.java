@@ -39,9 +39,8 @@ public record DocsMenu(List<Group> groups) {
         .filter(BulletList.class::isInstance)
         .flatMap(DocsMenu::children)
         .map(item -> (Link) item.getFirstChild().getFirstChild())
-        .map(
-            link ->
-                new Entry(text(link), URI.create(INDEX).resolve(link.getDestination()).toString()))
+        .map(link ->
+            new Entry(text(link), URI.create(INDEX).resolve(link.getDestination()).toString()))
         .toList();
   }
 

@@ -110,13 +110,11 @@ public final class FeatureRoutes implements HttpHandler {
 
   private static CompletionStage<Response> ifNotFound(
       CompletionStage<Response> answer, Supplier<Response> instead) {
-    return answer.exceptionally(
-        failure -> {
-          if (Failures.unwrapped(failure) instanceof HttpProblem problem
-              && problem.status() == 404) {
-            return instead.get();
-          }
-          throw new CompletionException(Failures.unwrapped(failure));
-        });
+    return answer.exceptionally(failure -> {
+      if (Failures.unwrapped(failure) instanceof HttpProblem problem && problem.status() == 404) {
+        return instead.get();
+      }
+      throw new CompletionException(Failures.unwrapped(failure));
+    });
   }
 }

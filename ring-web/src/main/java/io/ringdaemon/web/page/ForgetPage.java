@@ -96,10 +96,8 @@ public record ForgetPage(
     status
         .leaderId()
         .filter(id -> leaving.stream().anyMatch(one -> one.id().equals(id)))
-        .ifPresent(
-            id ->
-                effects.add(
-                    Wording.shown(id) + " is the leader. Another instance will take over."));
+        .ifPresent(id ->
+            effects.add(Wording.shown(id) + " is the leader. Another instance will take over."));
     if (!running.isEmpty()) {
       String what = status.ring().options().isOfApplications() ? "process" : "daemon";
       effects.add(

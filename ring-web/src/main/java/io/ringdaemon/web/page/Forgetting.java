@@ -220,18 +220,12 @@ final class Forgetting {
             ? CompletableFuture.completedStage(List.of())
             : changes.gone(status.name(), dead);
     return endMaintenance(effect.forgotten())
-        .thenCompose(
-            ended ->
-                looked.thenCombine(
-                    otherRings,
-                    (nodes, others) ->
-                        new ForgetOutcome(
-                            status.name(),
-                            effect.forgotten(),
-                            effect.living(),
-                            nodes,
-                            others,
-                            ended)));
+        .thenCompose(ended ->
+            looked.thenCombine(
+                otherRings,
+                (nodes, others) ->
+                    new ForgetOutcome(
+                        status.name(), effect.forgotten(), effect.living(), nodes, others, ended)));
   }
 
   private static Change forgetting(List<String> ids) {

@@ -52,13 +52,12 @@ public record HealthPage(
         problems.isEmpty() ? List.of() : problems.get(0).consequences,
         problems.size(),
         parts.stream()
-            .map(
-                part ->
-                    new Part(
-                        part.area,
-                        part.name,
-                        part.href,
-                        part.findings.stream().filter(it -> !outage.explains(it)).toList()))
+            .map(part ->
+                new Part(
+                    part.area,
+                    part.name,
+                    part.href,
+                    part.findings.stream().filter(it -> !outage.explains(it)).toList()))
             .filter(part -> !part.findings.isEmpty())
             .toList());
   }

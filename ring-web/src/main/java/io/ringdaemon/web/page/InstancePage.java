@@ -107,9 +107,8 @@ public record InstancePage(
       facts.add(new Fact("Incarnation", Wording.shown(one.incarnation())));
       facts.add(new Fact("Weight", Integer.toString(desc.registrant().get().weight())));
       one.labels()
-          .forEach(
-              (name, value) ->
-                  facts.add(new Fact("Label " + Wording.shown(name), Wording.sentence(value))));
+          .forEach((name, value) ->
+              facts.add(new Fact("Label " + Wording.shown(name), Wording.sentence(value))));
     } else if (desc.origin().node().life() > 0) {
       facts.add(new Fact("Process started", moment(desc.origin().node().life() / 1000, now)));
     }

@@ -79,19 +79,18 @@ public record MembersPage(
         members,
         members.stream().anyMatch(member -> !member.zone().isEmpty()),
         keys.stream()
-            .map(
-                key ->
-                    new KeyRow(
-                        Wording.shown(key.key()),
-                        Paths.viewKey(key.key()),
-                        Wording.shown(key.codec()),
-                        key.version(),
-                        size(key.bytes()),
-                        key.entries(),
-                        key.tombstones(),
-                        When.of(key.updated(), data.now()),
-                        key.deleted(),
-                        Paths.deleteKey(key.key())))
+            .map(key ->
+                new KeyRow(
+                    Wording.shown(key.key()),
+                    Paths.viewKey(key.key()),
+                    Wording.shown(key.codec()),
+                    key.version(),
+                    size(key.bytes()),
+                    key.entries(),
+                    key.tombstones(),
+                    When.of(key.updated(), data.now()),
+                    key.deleted(),
+                    Paths.deleteKey(key.key())))
             .toList(),
         gossip.map(status -> GossipBox.of(status, data.now())));
   }
@@ -111,21 +110,20 @@ public record MembersPage(
     Map<String, Instant> maintenance = data.snapshot().plans().maintenance();
     PlannedAbsence planned = new PlannedAbsence(data.snapshot());
     return ExpectedHosts.of(data.snapshot()).stream()
-        .map(
-            member ->
-                MemberRow.of(
-                    member,
-                    planned.covers(member.name()),
-                    data.now(),
-                    Paths.onNode(data.members(), member.name(), "/memberlist"),
-                    MemberFindings.disagreements(member, data.rings()),
-                    Stream.concat(
-                            Stream.ofNullable(maintenance.get(member.name()))
-                                .map(end -> maintenance(end, data.now())),
-                            Stream.ofNullable(wouldStop.get(member.name()))
-                                .filter(any -> member.up())
-                                .flatMap(MembersPage::answer))
-                        .toList()))
+        .map(member ->
+            MemberRow.of(
+                member,
+                planned.covers(member.name()),
+                data.now(),
+                Paths.onNode(data.members(), member.name(), "/memberlist"),
+                MemberFindings.disagreements(member, data.rings()),
+                Stream.concat(
+                        Stream.ofNullable(maintenance.get(member.name()))
+                            .map(end -> maintenance(end, data.now())),
+                        Stream.ofNullable(wouldStop.get(member.name()))
+                            .filter(any -> member.up())
+                            .flatMap(MembersPage::answer))
+                    .toList()))
         .toList();
   }
 

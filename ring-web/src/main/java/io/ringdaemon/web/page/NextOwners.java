@@ -45,10 +45,9 @@ final class NextOwners {
     List<String> worded = new ArrayList<>();
     gains.entrySet().stream()
         .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
-        .forEach(
-            gain ->
-                worded.add(
-                    Wording.shown(gain.getKey()) + " (" + Wording.percent(gain.getValue()) + ")"));
+        .forEach(gain ->
+            worded.add(
+                Wording.shown(gain.getKey()) + " (" + Wording.percent(gain.getValue()) + ")"));
     return Wording.names(worded);
   }
 

@@ -107,10 +107,8 @@ record PageData(
   /** What the problems say of each host's maintenance. */
   List<Finding> maintenance() {
     return snapshot.featureProblems().stream()
-        .filter(
-            it ->
-                it.code() == ProblemCode.MAINTENANCE
-                    || it.code() == ProblemCode.MAINTENANCE_OVERDUE)
+        .filter(it ->
+            it.code() == ProblemCode.MAINTENANCE || it.code() == ProblemCode.MAINTENANCE_OVERDUE)
         .toList();
   }
 

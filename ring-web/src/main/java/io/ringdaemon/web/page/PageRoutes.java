@@ -125,10 +125,9 @@ public final class PageRoutes {
     byte[] value =
         key.download()
             .get()
-            .orElseThrow(
-                () ->
-                    HttpProblem.badRequest(
-                        "only rings and partition rings of up to 4 MiB can be downloaded: use viewKey"));
+            .orElseThrow(() ->
+                HttpProblem.badRequest(
+                    "only rings and partition rings of up to 4 MiB can be downloaded: use viewKey"));
     return Response.streamed(200, "application/octet-stream", StreamedBody.of(1, part -> value))
         .with(
             "Content-Disposition",
@@ -277,10 +276,8 @@ public final class PageRoutes {
     return service
         .change(status.name(), change, Changes.Terms.of(request.actor() + " on the ring page"))
         .thenApply(PageRoutes::done)
-        .thenApply(
-            done ->
-                Response.empty(302)
-                    .with("Location", "ring?instance=" + PercentEncoding.encode(id)));
+        .thenApply(done ->
+            Response.empty(302).with("Location", "ring?instance=" + PercentEncoding.encode(id)));
   }
 
   /** What a change did. Fails if it wasn't made, with 504 if it may have been. */

@@ -152,12 +152,11 @@ public record PartitionPage(
     Map<Integer, Double> after = PartitionRing.of(ring.name(), changed, status.now()).shares();
     List<String> effects = new ArrayList<>();
     List<String> others = new ArrayList<>();
-    after.forEach(
-        (other, share) -> {
-          if (other != number && Math.abs(share - before.getOrDefault(other, 0.0)) > 1e-9) {
-            others.add(String.valueOf(other));
-          }
-        });
+    after.forEach((other, share) -> {
+      if (other != number && Math.abs(share - before.getOrDefault(other, 0.0)) > 1e-9) {
+        others.add(String.valueOf(other));
+      }
+    });
     if (state == PartitionState.ACTIVE) {
       effects.add(
           "It gets %s of all new keys%s."

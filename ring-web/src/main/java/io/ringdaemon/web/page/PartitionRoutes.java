@@ -57,13 +57,12 @@ public final class PartitionRoutes {
     return all.stream()
         .filter(ring -> name.isEmpty() || ring.name().equals(name.get()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                HttpProblem.notFound(
-                        name.map(it -> "there is no partition ring " + it + " on this node")
-                            .orElse("no partition ring is configured"))
-                    .ofType("unknown-ring")
-                    .with("rings", all.stream().map(PartitionRingStatus::name).toList()));
+        .orElseThrow(() ->
+            HttpProblem.notFound(
+                    name.map(it -> "there is no partition ring " + it + " on this node")
+                        .orElse("no partition ring is configured"))
+                .ofType("unknown-ring")
+                .with("rings", all.stream().map(PartitionRingStatus::name).toList()));
   }
 
   /** With {@code ?partition=} and {@code &state=}, asks whether to change that state. */

@@ -82,11 +82,10 @@ public record RingPage(
   private static Verdict withMaintenance(Verdict verdict, PageData data) {
     List<Finding> findings = new ArrayList<>(verdict.findings());
     data.maintenance().stream()
-        .filter(
-            it ->
-                it.isWarning()
-                    || verdict.findings().stream()
-                        .noneMatch(other -> other.hosts().contains(it.subject())))
+        .filter(it ->
+            it.isWarning()
+                || verdict.findings().stream()
+                    .noneMatch(other -> other.hosts().contains(it.subject())))
         .forEach(findings::add);
     findings.sort(Comparator.comparing(Finding::level).reversed());
     return new Verdict(findings, verdict.replicas());
@@ -134,13 +133,12 @@ public record RingPage(
   static List<EventRow> rows(String ring, List<RingStatus.Event> events, Instant now) {
     return events.stream()
         .filter(event -> events.stream().noneMatch(other -> saysMore(other, event)))
-        .map(
-            event ->
-                new EventRow(
-                    When.of(event.at(), now),
-                    Wording.shown(ring),
-                    Wording.shown(event.instance()),
-                    Wording.sentence(event.text())))
+        .map(event ->
+            new EventRow(
+                When.of(event.at(), now),
+                Wording.shown(ring),
+                Wording.shown(event.instance()),
+                Wording.sentence(event.text())))
         .toList();
   }
 
@@ -210,12 +208,11 @@ public record RingPage(
     Map<Status, Integer> counts = new EnumMap<>(Status.class);
     ring.instances().forEach(one -> counts.merge(Status.of(one), 1, Integer::sum));
     List<String> notes = new ArrayList<>();
-    counts.forEach(
-        (status, count) -> {
-          if (status != Status.HEALTHY) {
-            notes.add(Wording.number(count) + " " + status.word());
-          }
-        });
+    counts.forEach((status, count) -> {
+      if (status != Status.HEALTHY) {
+        notes.add(Wording.number(count) + " " + status.word());
+      }
+    });
     int all = ring.instances().size();
     int down = counts.getOrDefault(Status.DOWN, 0);
     return new Tile(

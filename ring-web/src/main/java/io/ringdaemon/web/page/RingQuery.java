@@ -109,13 +109,12 @@ record RingQuery(
       settings.put(changes[i], changes[i + 1]);
     }
     StringBuilder query = new StringBuilder("?");
-    settings.forEach(
-        (name, value) -> {
-          if (!value.isEmpty()) {
-            query.append(query.length() == 1 ? "" : "&").append(name).append('=');
-            query.append(PercentEncoding.encode(value));
-          }
-        });
+    settings.forEach((name, value) -> {
+      if (!value.isEmpty()) {
+        query.append(query.length() == 1 ? "" : "&").append(name).append('=');
+        query.append(PercentEncoding.encode(value));
+      }
+    });
     return query.toString();
   }
 }

@@ -152,26 +152,24 @@ public record RingTable(
     chips.add(
         new Chip(
             "All " + Wording.number(sum), "", query.but("status", ""), query.status().isEmpty()));
-    counts.forEach(
-        (status, count) ->
-            chips.add(
-                new Chip(
-                    Wording.number(count) + " " + status.word(),
-                    status.level().style(),
-                    query.but("status", status.word()),
-                    status.word().equals(query.status()))));
+    counts.forEach((status, count) ->
+        chips.add(
+            new Chip(
+                Wording.number(count) + " " + status.word(),
+                status.level().style(),
+                query.but("status", status.word()),
+                status.word().equals(query.status()))));
     return chips;
   }
 
   private static List<Option> zones(Ring ring, RingQuery query) {
     return ring.zones().stream()
         .limit(MAX_ZONES)
-        .map(
-            zone -> {
-              String value = zone.isEmpty() ? RingQuery.NO_ZONE : zone;
-              String text = zone.isEmpty() ? "no zone" : Wording.shown(zone);
-              return new Option(value, text, value.equals(query.zone()));
-            })
+        .map(zone -> {
+          String value = zone.isEmpty() ? RingQuery.NO_ZONE : zone;
+          String text = zone.isEmpty() ? "no zone" : Wording.shown(zone);
+          return new Option(value, text, value.equals(query.zone()));
+        })
         .toList();
   }
 }

@@ -64,7 +64,8 @@ final class ShapesTest {
             """
             {"ring":"default","hash":"%s","leaderId":"a","epoch":7,"selfId":"a",\
             "replicationFactor":3,"zoneAware":false,"keyHash":"fnv1a",\
-            "restartGraceMillis":0,"instances":["""
+            "restartGraceMillis":0,"instances":[\
+            """
                 .formatted(service.rings().get(0).ring().version()))
         .contains(
             """

@@ -234,14 +234,13 @@ final class ClientBench {
       TimeUnit.SECONDS.sleep(5);
       double idle = cores(() -> TimeUnit.SECONDS.sleep(10));
       double busy =
-          cores(
-              () -> {
-                Ring ring = service.rings().get(0).ring();
-                for (int i = 0; i < CHANGES; i++) {
-                  ring = change(service, ring, i);
-                  TimeUnit.SECONDS.sleep(1);
-                }
-              });
+          cores(() -> {
+            Ring ring = service.rings().get(0).ring();
+            for (int i = 0; i < CHANGES; i++) {
+              ring = change(service, ring, i);
+              TimeUnit.SECONDS.sleep(1);
+            }
+          });
       System.out.printf(
           "  daemon with %,d clients: %.2f %% of a core at rest, %.2f %% with a change each second%n",
           FOLLOWERS, idle * 100, busy * 100);

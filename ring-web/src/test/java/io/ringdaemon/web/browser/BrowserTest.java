@@ -136,15 +136,14 @@ final class BrowserTest {
     Page page = chromium.open(mode, base);
     int shift = List.of(Mode.values()).indexOf(mode); // so that a sample has every page
     Sample.of(List.copyOf(PAGES.keySet()), 5, shift)
-        .forEach(
-            name -> {
-              page.navigate(PAGES.get(name));
-              Chromium.shoot(page, name + "-" + mode.name().toLowerCase(java.util.Locale.ROOT));
-              chromium.faults(mode, page).forEach(fault -> faults.add(name + ": " + fault));
-              if (Chromium.width(page) > mode.width) {
-                faults.add(name + " is " + Chromium.width(page) + " pixels wide");
-              }
-            });
+        .forEach(name -> {
+          page.navigate(PAGES.get(name));
+          Chromium.shoot(page, name + "-" + mode.name().toLowerCase(java.util.Locale.ROOT));
+          chromium.faults(mode, page).forEach(fault -> faults.add(name + ": " + fault));
+          if (Chromium.width(page) > mode.width) {
+            faults.add(name + " is " + Chromium.width(page) + " pixels wide");
+          }
+        });
     page.context().close();
 
     assertThat(faults).isEmpty();

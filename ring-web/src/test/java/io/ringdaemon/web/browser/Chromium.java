@@ -112,13 +112,12 @@ public final class Chromium implements AutoCloseable {
                 .setJavaScriptEnabled(mode.scripts));
     context.setDefaultTimeout(PATIENCE_MILLIS);
     Page page = context.newPage();
-    page.onConsoleMessage(
-        message -> {
-          // an answer of 404 or 409 is a line in the console, too
-          if (message.type().equals("error") && !message.text().startsWith("Failed to load")) {
-            complaints.add(page.url() + ": " + message.text());
-          }
-        });
+    page.onConsoleMessage(message -> {
+      // an answer of 404 or 409 is a line in the console, too
+      if (message.type().equals("error") && !message.text().startsWith("Failed to load")) {
+        complaints.add(page.url() + ": " + message.text());
+      }
+    });
     page.onPageError(error -> complaints.add(page.url() + ": " + error));
     return page;
   }

@@ -123,12 +123,11 @@ final class LayoutTest {
   void anObserverWithOtherReplicationIsToldWhatToSet() {
     assertThat(findings(true, daemons(Views.many("pod", 3, 128, "x", "y", "z"))))
         .singleElement()
-        .satisfies(
-            finding -> {
-              assertThat(finding.level()).isEqualTo(Level.NOTICE);
-              assertThat(finding.action())
-                  .contains("replication_factor: 3 and zone_awareness_enabled: false");
-            });
+        .satisfies(finding -> {
+          assertThat(finding.level()).isEqualTo(Level.NOTICE);
+          assertThat(finding.action())
+              .contains("replication_factor: 3 and zone_awareness_enabled: false");
+        });
   }
 
   @Test

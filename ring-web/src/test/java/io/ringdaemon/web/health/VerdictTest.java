@@ -174,24 +174,22 @@ final class VerdictTest {
     assertThat(suspect.first().level()).isEqualTo(Level.WARNING);
     assertThat(suspect.first().effect()).contains("can't lead");
     assertThat(failing.findings())
-        .anySatisfy(
-            finding -> {
-              assertThat(finding.level()).isEqualTo(Level.WARNING);
-              assertThat(finding.tag()).isEqualTo("1 failing");
-              assertThat(finding.effect()).contains("disk full");
-            });
+        .anySatisfy(finding -> {
+          assertThat(finding.level()).isEqualTo(Level.WARNING);
+          assertThat(finding.tag()).isEqualTo("1 failing");
+          assertThat(finding.effect()).contains("disk full");
+        });
   }
 
   @Test
   void anInstanceThatWaitsForItsCheckIsExplainedOnce() {
     assertThat(led(HEALTHY + " new:JOINING:::check").findings())
         .singleElement()
-        .satisfies(
-            finding -> {
-              assertThat(finding.level()).isEqualTo(Level.WARNING);
-              assertThat(finding.what()).contains("new stays JOINING until its health check");
-              assertThat(finding.effect()).contains("disk full");
-            });
+        .satisfies(finding -> {
+          assertThat(finding.level()).isEqualTo(Level.WARNING);
+          assertThat(finding.what()).contains("new stays JOINING until its health check");
+          assertThat(finding.effect()).contains("disk full");
+        });
     assertThat(led("a:JOINING:::check b:JOINING:::check").alarm()).contains("lookups failing");
   }
 

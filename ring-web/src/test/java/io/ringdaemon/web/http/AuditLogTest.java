@@ -56,13 +56,11 @@ final class AuditLogTest {
   @Test
   void aListIsLoggedWithoutItsDataAndARefusedOneNotAtAll() {
     Map.of(200, "data", 400, "password")
-        .forEach(
-            (status, field) -> {
-              String body =
-                  "{\"items\": [{\"name\": \"door\", \"%s\": \"tulip\"}]}".formatted(field);
-              Request put = PlainHttp.request("PUT", "/api/v1/pools/p", Map.of(), "", "::1");
-              audit.write(put.withBody(Body.Bytes.of(body)), status, "");
-            });
+        .forEach((status, field) -> {
+          String body = "{\"items\": [{\"name\": \"door\", \"%s\": \"tulip\"}]}".formatted(field);
+          Request put = PlainHttp.request("PUT", "/api/v1/pools/p", Map.of(), "", "::1");
+          audit.write(put.withBody(Body.Bytes.of(body)), status, "");
+        });
     assertThat(lines).hasSize(2).noneMatch(line -> line.contains("tulip"));
     assertThat(lines).filteredOn(line -> line.contains("door")).hasSize(1);
   }

@@ -157,11 +157,10 @@ final class EventStreamTest {
       AtomicInteger encoded = new AtomicInteger();
       for (int i = 0; i < 100; i++) {
         String id = "" + i;
-        sink.sendLatest(
-            () -> {
-              encoded.incrementAndGet();
-              return Optional.of(EncodedEvent.of(new EventStream.Event(id, "ring", large)));
-            });
+        sink.sendLatest(() -> {
+          encoded.incrementAndGet();
+          return Optional.of(EncodedEvent.of(new EventStream.Event(id, "ring", large)));
+        });
       }
 
       assertThat(until(reader(socket), "id: 99")).contains("id: 0\nevent: ring\ndata: xxx");

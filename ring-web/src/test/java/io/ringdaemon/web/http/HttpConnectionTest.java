@@ -223,10 +223,9 @@ final class HttpConnectionTest {
             new ChannelOutboundHandlerAdapter() {
               @Override
               public void write(ChannelHandlerContext ctx, Object message, ChannelPromise written) {
-                held.add(
-                    () -> {
-                      var unused = ctx.writeAndFlush(message, written);
-                    });
+                held.add(() -> {
+                  var unused = ctx.writeAndFlush(message, written);
+                });
               }
             });
     return held;

@@ -35,14 +35,9 @@ final class FirstUseTest {
         "default",
         replicas,
         Views.instances(line).stream()
-            .map(
-                one ->
-                    new Instance(
-                        change.apply(one.desc()),
-                        one.owned(),
-                        one.health(),
-                        one.stateSince(),
-                        false))
+            .map(one ->
+                new Instance(
+                    change.apply(one.desc()), one.owned(), one.health(), one.stateSince(), false))
             .toList());
   }
 

@@ -394,14 +394,13 @@ final class ForgetTest {
   void otherProgramsAreNotForgottenTogetherWhileNoHeartbeatIsFresh() {
     List<Instance> silent =
         Views.instances("a:ACTIVE:10::heartbeat b:ACTIVE:20::heartbeat").stream()
-            .map(
-                one ->
-                    new Instance(
-                        one.desc().withVersions(Map.of()),
-                        one.owned(),
-                        one.health(),
-                        one.stateSince(),
-                        false))
+            .map(one ->
+                new Instance(
+                    one.desc().withVersions(Map.of()),
+                    one.owned(),
+                    one.health(),
+                    one.stateSince(),
+                    false))
             .toList();
     service.with(Views.ring("loki", 1, silent), "");
 

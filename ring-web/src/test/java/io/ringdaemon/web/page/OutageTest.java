@@ -49,15 +49,13 @@ final class OutageTest {
         name,
         1,
         Views.instances("a:ACTIVE:1 b:ACTIVE:2 c:ACTIVE:3::dead").stream()
-            .map(
-                one ->
-                    new Instance(
-                        one.desc()
-                            .withOrigin(new InstanceDesc.Origin(new NodeLife(one.id(), 1), "")),
-                        one.owned(),
-                        one.health(),
-                        one.stateSince(),
-                        false))
+            .map(one ->
+                new Instance(
+                    one.desc().withOrigin(new InstanceDesc.Origin(new NodeLife(one.id(), 1), "")),
+                    one.owned(),
+                    one.health(),
+                    one.stateSince(),
+                    false))
             .toList());
   }
 

@@ -117,11 +117,10 @@ final class PageStreamTest {
     Runnable stop = new PageStream(new FakeService(), "").open(event -> withoutRings.countDown());
     CountDownLatch twice = new CountDownLatch(2);
     ((EventStream) site.begin("GET", "/watch?ring=default", Map.of(), "").join().body())
-        .open(
-            event -> {
-              heard.add(event);
-              twice.countDown();
-            });
+        .open(event -> {
+          heard.add(event);
+          twice.countDown();
+        });
 
     assertThat(twice.await(30, TimeUnit.SECONDS)).isTrue();
     assertThat(heard.get(1)).isEqualTo(heard.get(0));

@@ -17,9 +17,8 @@ class TimelineTest {
 
   private static List<String> bars(Timeline.Span... spans) {
     return Timeline.of(List.of(spans), NOW).lanes().stream()
-        .flatMap(
-            lane ->
-                lane.bars().stream().map(it -> lane.name() + " " + it.left() + "+" + it.width()))
+        .flatMap(lane ->
+            lane.bars().stream().map(it -> lane.name() + " " + it.left() + "+" + it.width()))
         .toList();
   }
 

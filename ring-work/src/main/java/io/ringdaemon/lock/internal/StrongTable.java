@@ -220,24 +220,23 @@ public final class StrongTable<V extends EntryMap<?, V>> {
   @SuppressWarnings("ReferenceEquality") // rules return the same table if nothing changed
   public <R> CompletionStage<Result<R>> apply(SharedTable.Rule<V, R> rule) {
     return shared
-        .<Result<R>>apply(
-            state -> {
-              if (mode() != Mode.STRONG) {
-                return SharedTable.Outcome.unchanged(
-                    Result.refused("", CommandProtocol.NO_LEADER), state);
-              }
-              Revision<V> last = state.table().latest().orElseThrow();
-              var outcome =
-                  rule.apply(
-                      new SharedTable.State<>(
-                          last.table(), state.votedEpoch(), last.executed()::contains));
-              Result<R> result = Result.done("", outcome.result());
-              if (outcome.table() == last.table()) {
-                return SharedTable.Outcome.unchanged(result, state);
-              }
-              ExecutedIds executed = last.executed().with(outcome.transactions().values());
-              return write(state, result, true, outcome.table(), executed);
-            })
+        .<Result<R>>apply(state -> {
+          if (mode() != Mode.STRONG) {
+            return SharedTable.Outcome.unchanged(
+                Result.refused("", CommandProtocol.NO_LEADER), state);
+          }
+          Revision<V> last = state.table().latest().orElseThrow();
+          var outcome =
+              rule.apply(
+                  new SharedTable.State<>(
+                      last.table(), state.votedEpoch(), last.executed()::contains));
+          Result<R> result = Result.done("", outcome.result());
+          if (outcome.table() == last.table()) {
+            return SharedTable.Outcome.unchanged(result, state);
+          }
+          ExecutedIds executed = last.executed().with(outcome.transactions().values());
+          return write(state, result, true, outcome.table(), executed);
+        })
         .thenApply(done -> done.effect().orElseGet(() -> Result.refused("", done.why())));
   }
 
@@ -309,18 +308,17 @@ public final class StrongTable<V extends EntryMap<?, V>> {
   private void commit(boolean strong, V table, ExecutedIds executed) {
     shared
         .apply(state -> write(state, strong, strong, table, executed))
-        .thenAccept(
-            result -> {
-              if (result.effect().isEmpty()) {
-                mode = mode.onCommitFailed();
-                return;
-              }
-              mode = mode.onCommitted();
-              announce();
-              if (strong && keeper != null) {
-                keeper.onCommitted(table);
-              }
-            });
+        .thenAccept(result -> {
+          if (result.effect().isEmpty()) {
+            mode = mode.onCommitFailed();
+            return;
+          }
+          mode = mode.onCommitted();
+          announce();
+          if (strong && keeper != null) {
+            keeper.onCommitted(table);
+          }
+        });
   }
 
   private void survey() {
@@ -334,11 +332,10 @@ public final class StrongTable<V extends EntryMap<?, V>> {
     commitReceivers =
         ring.ring().instances().stream()
             .filter(it -> says(it.desc(), TAKES_COMMITS) && !it.host().equals(self.name()))
-            .filter(
-                it ->
-                    !it.health().down()
-                        && !it.health().restarting()
-                        && !it.health().reason().equals(Optional.of(Health.Reason.SUSPECTED)))
+            .filter(it ->
+                !it.health().down()
+                    && !it.health().restarting()
+                    && !it.health().reason().equals(Optional.of(Health.Reason.SUSPECTED)))
             .map(it -> it.desc().origin().node())
             .limit(MAX_COMMIT_RECEIVERS)
             .toList();

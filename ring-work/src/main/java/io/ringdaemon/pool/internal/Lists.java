@@ -45,12 +45,11 @@ public final class Lists {
     if (verb == PoolEdit.Verb.REMOVE) {
       given.keySet().forEach(after::remove);
     } else if (replaces || verb == PoolEdit.Verb.ADD) {
-      given.forEach(
-          (name, data) -> {
-            ByteString stored = before.getOrDefault(name, data);
-            boolean keeps = (!replaces && data.isEmpty()) || JsonData.isRespelled(stored, data);
-            after.put(name, keeps ? stored : data);
-          });
+      given.forEach((name, data) -> {
+        ByteString stored = before.getOrDefault(name, data);
+        boolean keeps = (!replaces && data.isEmpty()) || JsonData.isRespelled(stored, data);
+        after.put(name, keeps ? stored : data);
+      });
     }
     return after;
   }
@@ -110,12 +109,11 @@ public final class Lists {
   public static String tag(Map<String, ByteString> list) {
     MessageDigest digest = sha256();
     // Neither names nor data contain NUL.
-    list.forEach(
-        (name, data) -> {
-          digest.update((name + '\0').getBytes(StandardCharsets.UTF_8));
-          digest.update(data.toByteArray());
-          digest.update((byte) 0);
-        });
+    list.forEach((name, data) -> {
+      digest.update((name + '\0').getBytes(StandardCharsets.UTF_8));
+      digest.update(data.toByteArray());
+      digest.update((byte) 0);
+    });
     return HexFormat.of().formatHex(digest.digest(), 0, TAG_BYTES);
   }
 

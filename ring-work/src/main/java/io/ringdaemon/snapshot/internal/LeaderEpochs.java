@@ -59,10 +59,9 @@ public record LeaderEpochs(World world, List<RingMember> rings) implements Snaps
   @Override
   public Trial<Long> check(Long epoch, SnapshotPart part, boolean replace) {
     Map<String, Effect> effects = new HashMap<>();
-    rings.forEach(
-        ring ->
-            effects.put(
-                ring.ring().name(), epoch(ring) > part.getHighest() ? Effect.SAME : Effect.NEW));
+    rings.forEach(ring ->
+        effects.put(
+            ring.ring().name(), epoch(ring) > part.getHighest() ? Effect.SAME : Effect.NEW));
     return new Trial<>(epoch, effects);
   }
 
@@ -79,23 +78,21 @@ public record LeaderEpochs(World world, List<RingMember> rings) implements Snaps
             Optional.empty(), new TreeMap<>(), part.getHighest() + 1, LeaderRecord.Ended.NOTHING);
     return CompletableFuture.allOf(
             rings.stream()
-                .map(
-                    ring ->
-                        election(ring)
-                            .merge(floor)
-                            .thenAccept(
-                                record -> {
-                                  if (record
-                                          .claim()
-                                          .filter(claim -> claim.epoch() <= part.getHighest())
-                                          .isPresent()
-                                      && !ring.ring().liveOwners(0).isEmpty()) {
-                                    throw new IllegalStateException(
-                                        "the ring %s has no leader with a higher epoch yet"
-                                            .formatted(ring.ring().name()));
-                                  }
-                                })
-                            .toCompletableFuture())
+                .map(ring ->
+                    election(ring)
+                        .merge(floor)
+                        .thenAccept(record -> {
+                          if (record
+                                  .claim()
+                                  .filter(claim -> claim.epoch() <= part.getHighest())
+                                  .isPresent()
+                              && !ring.ring().liveOwners(0).isEmpty()) {
+                            throw new IllegalStateException(
+                                "the ring %s has no leader with a higher epoch yet"
+                                    .formatted(ring.ring().name()));
+                          }
+                        })
+                        .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
         .thenApply(done -> effects);
   }

@@ -113,12 +113,11 @@ final class Transfer<V> {
     SnapshotResult.Builder result = result(trial.effects()).toBuilder();
     trial
         .effects()
-        .forEach(
-            (name, effect) -> {
-              if (SnapshotTable.writes(effect, replace)) {
-                result.putVersions(name, table.version(before, name));
-              }
-            });
+        .forEach((name, effect) -> {
+          if (SnapshotTable.writes(effect, replace)) {
+            result.putVersions(name, table.version(before, name));
+          }
+        });
     return result.build();
   }
 

@@ -58,16 +58,15 @@ final class Transfers<V> {
             ? before.answer
             : before.answer.thenCompose(done -> before.transfer).thenCompose(it -> it.next(step));
     open.put(id, new Open<>(before.transfer, step.getStep(), answer, world.nanoTime()));
-    return answer.handle(
-        (result, failure) -> {
-          if (failure != null
-              || (step.getAction() == SnapshotRequest.Action.READ
-                  ? !result.getMore()
-                  : step.getLast())) {
-            open.remove(id);
-          }
-          return failure == null ? Result.done("", result) : failed(Failures.unwrapped(failure));
-        });
+    return answer.handle((result, failure) -> {
+      if (failure != null
+          || (step.getAction() == SnapshotRequest.Action.READ
+              ? !result.getMore()
+              : step.getLast())) {
+        open.remove(id);
+      }
+      return failure == null ? Result.done("", result) : failed(Failures.unwrapped(failure));
+    });
   }
 
   private void begin(long id, SnapshotRequest.Action action) {

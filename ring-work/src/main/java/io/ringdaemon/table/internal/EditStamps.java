@@ -36,14 +36,12 @@ public final class EditStamps {
   public static boolean include(List<EditStamp> these, List<EditStamp> others) {
     long forgottenBefore = these.size() < MAX ? 0 : these.get(MAX - 1).getVersion();
     return others.stream()
-        .allMatch(
-            other ->
-                other.getVersion() < forgottenBefore
-                    || these.stream()
-                        .anyMatch(
-                            it ->
-                                it.getLeader() == other.getLeader()
-                                    && it.getVersion() >= other.getVersion()));
+        .allMatch(other ->
+            other.getVersion() < forgottenBefore
+                || these.stream()
+                    .anyMatch(it ->
+                        it.getLeader() == other.getLeader()
+                            && it.getVersion() >= other.getVersion()));
   }
 
   /** The version of the latest edit; 0 if there is none. */

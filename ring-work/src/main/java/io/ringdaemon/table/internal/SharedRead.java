@@ -38,15 +38,14 @@ public final class SharedRead<V> {
     next = null;
     var unused =
         read.get()
-            .whenComplete(
-                (value, failure) -> {
-                  if (failure == null) {
-                    result.complete(value);
-                  } else {
-                    result.completeExceptionally(failure);
-                  }
-                  reading = false;
-                  readNext();
-                });
+            .whenComplete((value, failure) -> {
+              if (failure == null) {
+                result.complete(value);
+              } else {
+                result.completeExceptionally(failure);
+              }
+              reading = false;
+              readNext();
+            });
   }
 }

@@ -79,10 +79,9 @@ final class DoubtfulItems {
         .filter(doubtful)
         .findFirst()
         .flatMap(rows::lineOf)
-        .ifPresent(
-            line ->
-                rows.note(
-                    "Line %d looks like %s, but is read as an item. If it is none, delete the line, and load the list again."
-                        .formatted(line, what)));
+        .ifPresent(line ->
+            rows.note(
+                "Line %d looks like %s, but is read as an item. If it is none, delete the line, and load the list again."
+                    .formatted(line, what)));
   }
 }

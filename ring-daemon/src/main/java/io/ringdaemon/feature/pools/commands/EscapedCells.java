@@ -42,9 +42,7 @@ final class EscapedCells {
   static String unescaped(String cell) {
     return ESCAPE
         .matcher(GUARD.matcher(cell).replaceAll(""))
-        .replaceAll(
-            it ->
-                Matcher.quoteReplacement(
-                    String.valueOf((char) HexFormat.fromHexDigits(it.group(1)))));
+        .replaceAll(it ->
+            Matcher.quoteReplacement(String.valueOf((char) HexFormat.fromHexDigits(it.group(1)))));
   }
 }

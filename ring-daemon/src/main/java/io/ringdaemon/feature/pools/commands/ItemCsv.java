@@ -135,11 +135,10 @@ final class ItemCsv {
   private static boolean hasHeader(List<String> lines, char separator, HeaderRule rule) {
     List<List<String>> rows =
         lines.stream()
-            .map(
-                line ->
-                    Stream.of(line.split("\\" + separator, MAX_COLUMNS))
-                        .map(cell -> cell.replace("\"", "").strip())
-                        .toList())
+            .map(line ->
+                Stream.of(line.split("\\" + separator, MAX_COLUMNS))
+                    .map(cell -> cell.replace("\"", "").strip())
+                    .toList())
             .toList();
     int first =
         IntStream.range(0, Math.min(rows.size(), MAX_HEADER_LINE))

@@ -76,23 +76,21 @@ final class ItemExport {
         list.values().stream().limit(1).flatMap(it -> parsed(it).propertyNames().stream()).toList();
     List<String> headings = fields.stream().map(EscapedCells::escaped).toList();
     List<List<String>> rows = new ArrayList<>();
-    list.forEach(
-        (name, data) -> {
-          JsonNode values = parsed(data);
-          rows.add(row(name, fields.stream().map(it -> values.path(it).stringValue(""))));
-        });
+    list.forEach((name, data) -> {
+      JsonNode values = parsed(data);
+      rows.add(row(name, fields.stream().map(it -> values.path(it).stringValue(""))));
+    });
     return Stream.of("name", EscapedCells.NAME)
         .map(name -> table(name, headings, rows))
         .filter(table -> isReadAs(table, list))
         .findFirst()
-        .orElseGet(
-            () ->
-                table(
-                    EscapedCells.NAME,
-                    List.of(EscapedCells.DATA),
-                    list.entrySet().stream()
-                        .map(item -> row(item.getKey(), Stream.of(item.getValue())))
-                        .toList()));
+        .orElseGet(() ->
+            table(
+                EscapedCells.NAME,
+                List.of(EscapedCells.DATA),
+                list.entrySet().stream()
+                    .map(item -> row(item.getKey(), Stream.of(item.getValue())))
+                    .toList()));
   }
 
   private static JsonNode parsed(String data) {
@@ -112,11 +110,10 @@ final class ItemExport {
     List<String> header = Stream.concat(Stream.of(name), headings.stream()).toList();
     String text =
         Stream.concat(Stream.of(header), rows.stream())
-            .map(
-                row ->
-                    row.stream()
-                        .map(cell -> '"' + cell.replace("\"", "\"\"") + '"')
-                        .collect(Collectors.joining(",", "", "\r\n")))
+            .map(row ->
+                row.stream()
+                    .map(cell -> '"' + cell.replace("\"", "\"\"") + '"')
+                    .collect(Collectors.joining(",", "", "\r\n")))
             .collect(Collectors.joining());
     return text.chars().allMatch(c -> c < 128) ? text : '\uFEFF' + text;
   }

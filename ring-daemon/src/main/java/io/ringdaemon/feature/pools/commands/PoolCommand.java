@@ -368,9 +368,8 @@ public final class PoolCommand extends ClientCommand {
             .filter(tag -> creates || !tag.replace("\"", "").equals(Table.field(pool, "etag")))
             .map(stale -> Lists.STALE)
             .or(() -> change.refusal(list, force))
-            .or(
-                () ->
-                    change.refusalOfColumns(list, SettingsOptions.parse(settings.appliedTo(pool))));
+            .or(() ->
+                change.refusalOfColumns(list, SettingsOptions.parse(settings.appliedTo(pool))));
     if (refusal.isPresent()) {
       throw new CommandFailure(ExitCode.NO, refusal.get());
     }
@@ -500,15 +499,13 @@ public final class PoolCommand extends ClientCommand {
   }
 
   private Optional<ItemFile.Format> givenFormat() {
-    return format.map(
-        word ->
-            Stream.of(ItemFile.Format.values())
-                .filter(it -> it.name().equalsIgnoreCase(word))
-                .findFirst()
-                .orElseThrow(
-                    () ->
-                        new CommandFailure(
-                            ExitCode.USAGE, "Invalid --format: use lines, literal, csv or json.")));
+    return format.map(word ->
+        Stream.of(ItemFile.Format.values())
+            .filter(it -> it.name().equalsIgnoreCase(word))
+            .findFirst()
+            .orElseThrow(() ->
+                new CommandFailure(
+                    ExitCode.USAGE, "Invalid --format: use lines, literal, csv or json.")));
   }
 
   private void show(JsonNode answer) {

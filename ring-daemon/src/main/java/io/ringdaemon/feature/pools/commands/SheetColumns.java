@@ -97,14 +97,13 @@ final class SheetColumns {
     warnOfDoubt(cells.values(), column, isEuropean, hasSemicolons);
 
     Map<String, String> rewritten = new LinkedHashMap<>(items);
-    cells.forEach(
-        (item, cell) -> {
-          String number = plain(cell, isEuropean);
-          if (!number.equals(cell)) {
-            rewritten.put(
-                item, Objects.requireNonNull(fields.get(item)).put(column, number).toString());
-          }
-        });
+    cells.forEach((item, cell) -> {
+      String number = plain(cell, isEuropean);
+      if (!number.equals(cell)) {
+        rewritten.put(
+            item, Objects.requireNonNull(fields.get(item)).put(column, number).toString());
+      }
+    });
     return rewritten;
   }
 
@@ -149,23 +148,21 @@ final class SheetColumns {
         .filter(it -> it.endsWith("%") ? !allPercent : ambiguous.test(it) && !hasClearPoint)
         .filter(it -> PLAIN.matcher(plain(it, isEuropean)).matches())
         .findFirst()
-        .ifPresent(
-            cell ->
-                notes.accept(
-                    "Warning: The weight %s in the column %s is read as %s. If that is wrong, save the column as plain numbers, without separators of thousands."
-                        .formatted(
-                            ItemRows.quoted(cell),
-                            ItemRows.quoted(column),
-                            shown(new BigDecimal(plain(cell, isEuropean))))));
+        .ifPresent(cell ->
+            notes.accept(
+                "Warning: The weight %s in the column %s is read as %s. If that is wrong, save the column as plain numbers, without separators of thousands."
+                    .formatted(
+                        ItemRows.quoted(cell),
+                        ItemRows.quoted(column),
+                        shown(new BigDecimal(plain(cell, isEuropean))))));
   }
 
   /** A line with the lightest and the heaviest item; empty unless two have a weight. */
   static Optional<String> extremes(Map<String, String> list, PoolSettings settings) {
     Map<String, Double> weights = new LinkedHashMap<>();
     if (!settings.getWeightColumn().isEmpty()) {
-      list.forEach(
-          (item, data) ->
-              ItemColumns.row(data, settings).weight().ifPresent(it -> weights.put(item, it)));
+      list.forEach((item, data) ->
+          ItemColumns.row(data, settings).weight().ifPresent(it -> weights.put(item, it)));
     }
     return weights.size() < 2
         ? Optional.empty()

@@ -172,11 +172,10 @@ public final class WorkCommand extends CliCommand {
 
   static Duration duration(String option, String text, Duration min, Duration max) {
     return JsonBody.parseDuration(text, min, max)
-        .orElseThrow(
-            () ->
-                usage(
-                    "Invalid %s \"%s\": use a duration from %s to %s."
-                        .formatted(option, text, GoDuration.print(min), GoDuration.print(max))));
+        .orElseThrow(() ->
+            usage(
+                "Invalid %s \"%s\": use a duration from %s to %s."
+                    .formatted(option, text, GoDuration.print(min), GoDuration.print(max))));
   }
 
   private void say(String line) {

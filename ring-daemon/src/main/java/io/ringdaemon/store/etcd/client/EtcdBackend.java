@@ -227,13 +227,12 @@ public final class EtcdBackend implements EtcdStore {
 
   private <A, T> CompletionStage<T> convert(
       CompletableFuture<A> answer, Function<A, T> conversion) {
-    return answer.handle(
-        (value, failure) -> {
-          if (failure != null) {
-            throw EtcdFailure.of(config, failure);
-          }
-          return conversion.apply(value);
-        });
+    return answer.handle((value, failure) -> {
+      if (failure != null) {
+        throw EtcdFailure.of(config, failure);
+      }
+      return conversion.apply(value);
+    });
   }
 
   @Override
@@ -256,30 +255,29 @@ public final class EtcdBackend implements EtcdStore {
             .withRevision(found.asOf())
             .build();
     return convert(client.getKVClient().get(from, page), answer -> answer)
-        .thenCompose(
-            answer -> {
-              long total = length;
-              for (KeyValue entry : answer.getKvs()) {
-                total += entry.getKey().size() + entry.getValue().size();
-                found
-                    .byKey()
-                    .put(
-                        entry.getKey().toString(StandardCharsets.UTF_8),
-                        stored(List.of(entry), entry.getModRevision()));
-              }
-              if (total > MAX_CONTENTS) {
-                throw new StoreException(
-                    StoreException.Reason.TOO_LARGE,
-                    "there are more than %d MB below %s".formatted(MAX_CONTENTS >> 20, prefix));
-              }
-              long asOf = found.asOf() == 0 ? answer.getHeader().getRevision() : found.asOf();
-              Contents all = new Contents(found.byKey(), true, asOf);
-              if (!answer.isMore()) {
-                return CompletableFuture.completedFuture(all);
-              }
-              ByteSequence last = answer.getKvs().get(answer.getKvs().size() - 1).getKey();
-              return readPages(prefix, last.concat(FIRST_KEY), all, total);
-            });
+        .thenCompose(answer -> {
+          long total = length;
+          for (KeyValue entry : answer.getKvs()) {
+            total += entry.getKey().size() + entry.getValue().size();
+            found
+                .byKey()
+                .put(
+                    entry.getKey().toString(StandardCharsets.UTF_8),
+                    stored(List.of(entry), entry.getModRevision()));
+          }
+          if (total > MAX_CONTENTS) {
+            throw new StoreException(
+                StoreException.Reason.TOO_LARGE,
+                "there are more than %d MB below %s".formatted(MAX_CONTENTS >> 20, prefix));
+          }
+          long asOf = found.asOf() == 0 ? answer.getHeader().getRevision() : found.asOf();
+          Contents all = new Contents(found.byKey(), true, asOf);
+          if (!answer.isMore()) {
+            return CompletableFuture.completedFuture(all);
+          }
+          ByteSequence last = answer.getKvs().get(answer.getKvs().size() - 1).getKey();
+          return readPages(prefix, last.concat(FIRST_KEY), all, total);
+        });
   }
 
   @Override

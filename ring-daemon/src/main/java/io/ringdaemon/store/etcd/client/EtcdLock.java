@@ -140,11 +140,10 @@ public final class EtcdLock extends StoreLock {
           client
               .getLeaseClient()
               .keepAliveOnce(lease)
-              .thenApply(
-                  it ->
-                      it.getTTL() > 0
-                          ? OptionalLong.of(it.getHeader().getRaftTerm())
-                          : OptionalLong.empty())
+              .thenApply(it ->
+                  it.getTTL() > 0
+                      ? OptionalLong.of(it.getHeader().getRaftTerm())
+                      : OptionalLong.empty())
               .exceptionally(EtcdLock::emptyIfExpired),
           term ->
               term.ifPresentOrElse(
@@ -205,30 +204,24 @@ public final class EtcdLock extends StoreLock {
               .If(new Cmp(key(), Cmp.Op.EQUAL, CmpTarget.createRevision(revision)));
       transaction
           .guards()
-          .forEach(
-              (guard, expected) ->
-                  txn.If(
-                      new Cmp(
-                          EtcdClient.bytes(guard), Cmp.Op.EQUAL, CmpTarget.modRevision(expected))));
+          .forEach((guard, expected) ->
+              txn.If(
+                  new Cmp(EtcdClient.bytes(guard), Cmp.Op.EQUAL, CmpTarget.modRevision(expected))));
       transaction
           .changes()
-          .forEach(
-              (key, value) ->
-                  txn.Then(
-                      value.isPresent()
-                          ? Op.put(
-                              EtcdClient.bytes(key),
-                              ByteSequence.from(value.get()),
-                              PutOption.DEFAULT)
-                          : Op.delete(EtcdClient.bytes(key), DeleteOption.DEFAULT)));
+          .forEach((key, value) ->
+              txn.Then(
+                  value.isPresent()
+                      ? Op.put(
+                          EtcdClient.bytes(key), ByteSequence.from(value.get()), PutOption.DEFAULT)
+                      : Op.delete(EtcdClient.bytes(key), DeleteOption.DEFAULT)));
       return txn.commit()
-          .handle(
-              (answer, failure) -> {
-                if (failure != null || !answer.isSucceeded()) {
-                  throw failure == null ? fenced() : EtcdFailure.of(config, failure);
-                }
-                return answer.getHeader().getRevision();
-              });
+          .handle((answer, failure) -> {
+            if (failure != null || !answer.isSucceeded()) {
+              throw failure == null ? fenced() : EtcdFailure.of(config, failure);
+            }
+            return answer.getHeader().getRevision();
+          });
     }
 
     @Override

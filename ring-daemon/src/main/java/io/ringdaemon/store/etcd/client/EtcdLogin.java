@@ -122,11 +122,10 @@ final class EtcdLogin implements ClientInterceptor {
 
   /** For the next login, which needn't wait. */
   void usePassword(String next) {
-    members.execute(
-        () -> {
-          members.usePassword(next);
-          endPauses();
-        });
+    members.execute(() -> {
+      members.usePassword(next);
+      endPauses();
+    });
   }
 
   private void provide(Credentials credentials, MetadataApplier call) {

@@ -191,13 +191,11 @@ class ItemFileTest {
                     "{'id': 'door', 'key': 'secret'}",
                     "('door',)\n('yard',)"),
             "settings", List.of("[cameras]\ndoor = 1\nyard = 2", "DB_HOST=a\nDB_KEY=secret"))
-        .forEach(
-            (format, texts) ->
-                texts.forEach(
-                    text -> {
-                      assertRefused(text, "list, line ", format, "--format=lines");
-                      assertThat(literal.parse("list", text.getBytes(UTF_8)).items()).isNotEmpty();
-                    }));
+        .forEach((format, texts) ->
+            texts.forEach(text -> {
+              assertRefused(text, "list, line ", format, "--format=lines");
+              assertThat(literal.parse("list", text.getBytes(UTF_8)).items()).isNotEmpty();
+            }));
     assertThatThrownBy(() -> read(" id \n----\n 7", "id"))
         .hasMessageContaining("a table for people");
   }
@@ -227,13 +225,12 @@ class ItemFileTest {
             "door\nnull", "Line 2 looks like a missing value",
             "[cameras]\ndoor", "Line 1 looks like a part of another format",
             "door,1,secret\nyard,2,secret", "No header was found")
-        .forEach(
-            (text, warning) ->
-                assertThat(read(text).notes())
-                    .singleElement()
-                    .asString()
-                    .contains(warning)
-                    .doesNotContain("secret"));
+        .forEach((text, warning) ->
+            assertThat(read(text).notes())
+                .singleElement()
+                .asString()
+                .contains(warning)
+                .doesNotContain("secret"));
     for (String plain :
         List.of(
             "Front door\nyard", "camera\nsensor", "total-eu\n10.0.0.1", "tulip\nrose", "A\nB")) {

@@ -23,21 +23,21 @@ class SheetColumnsTest {
       quoteCharacter = '`',
       textBlock =
           """
-      name;load/a;1,5/b;800            | 1.5  | 800    |
-      name;load/a;12%/b;33,5 %         | 0.12 | 0.335  |
-      name,load/a,12%/b,33.5%          | 0.12 | 0.335  |
-      name;load/a;0,125/b;1.234,5      | 0.125| 1234.5 |
-      name;load/a;800/b;12 000         | 800  | 12000  |
-      sep=;/name;load/a;0,5/b;1.5      | 0.5  | 1.5    |
-      name,load/a,0.25/b,1.500         | 0.25 | 1.5    |
-      name;load/a;1.500/b;800          | 1.5  | 800    | "1.500" in the column "load" is read as 1.5.
-      name,load/a,1.500/b,800          | 1.5  | 800    | "1.500" in the column "load" is read as 1.5.
-      name;load/a;1,500/b;800          | 1.5  | 800    | "1,500" in the column "load" is read as 1.5.
-      name;load/a;0,5/b;1.500          | 0.5  | 1500   | "1.500" in the column "load" is read as 1500.
-      name;load/a;12%/b;30             | 0.12 | 30     | "12%" in the column "load" is read as 0.12.
-      Name;Load/a;1,5/b;2              | 1.5  | 2      | so "Load" is used
-      name;Load;load/a;9;1/b;8;2       | 1    | 2      |
-      """)
+          name;load/a;1,5/b;800            | 1.5  | 800    |
+          name;load/a;12%/b;33,5 %         | 0.12 | 0.335  |
+          name,load/a,12%/b,33.5%          | 0.12 | 0.335  |
+          name;load/a;0,125/b;1.234,5      | 0.125| 1234.5 |
+          name;load/a;800/b;12 000         | 800  | 12000  |
+          sep=;/name;load/a;0,5/b;1.5      | 0.5  | 1.5    |
+          name,load/a,0.25/b,1.500         | 0.25 | 1.5    |
+          name;load/a;1.500/b;800          | 1.5  | 800    | "1.500" in the column "load" is read as 1.5.
+          name,load/a,1.500/b,800          | 1.5  | 800    | "1.500" in the column "load" is read as 1.5.
+          name;load/a;1,500/b;800          | 1.5  | 800    | "1,500" in the column "load" is read as 1.5.
+          name;load/a;0,5/b;1.500          | 0.5  | 1500   | "1.500" in the column "load" is read as 1500.
+          name;load/a;12%/b;30             | 0.12 | 30     | "12%" in the column "load" is read as 0.12.
+          Name;Load/a;1,5/b;2              | 1.5  | 2      | so "Load" is used
+          name;Load;load/a;9;1/b;8;2       | 1    | 2      |
+          """)
   void weightsAreReadAsMeant(String table, String lightest, String heaviest, String note) {
     assertThat(read(table))
         .contains(

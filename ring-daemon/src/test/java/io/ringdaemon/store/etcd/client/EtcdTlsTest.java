@@ -86,12 +86,10 @@ class EtcdTlsTest {
       assertThat(EtcdMetrics.read(trusted.config(), EtcdAddress.of(etcd.endpoint())).quota())
           .isPositive();
       right
-          .on(
-              () ->
-                  right
-                      .store()
-                      .cas(
-                          KEY, ring -> ring.with(InstanceDesc.of("a", "", "").withTimestamp(1, 1))))
+          .on(() ->
+              right
+                  .store()
+                  .cas(KEY, ring -> ring.with(InstanceDesc.of("a", "", "").withTimestamp(1, 1))))
           .toCompletableFuture()
           .get(30, TimeUnit.SECONDS);
       RealClient.until(

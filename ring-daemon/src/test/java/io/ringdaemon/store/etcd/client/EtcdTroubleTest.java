@@ -95,20 +95,18 @@ class EtcdTroubleTest extends StoreTroubleContract {
     Awaitility.await("it fills up")
         .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofMillis(10))
-        .until(
-            () -> {
-              etcd.put("other", new byte[100_000]);
-              return EtcdMetrics.read(config, EtcdAddress.of(etcd.endpoint())).isFillingUp();
-            });
+        .until(() -> {
+          etcd.put("other", new byte[100_000]);
+          return EtcdMetrics.read(config, EtcdAddress.of(etcd.endpoint())).isFillingUp();
+        });
     RealClient one = client(config);
     Awaitility.await("it is full")
         .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofMillis(10))
-        .until(
-            () -> {
-              etcd.put("other", new byte[100_000]);
-              return etcd.post("maintenance/alarm", "{}").contains("NOSPACE");
-            });
+        .until(() -> {
+          etcd.put("other", new byte[100_000]);
+          return etcd.post("maintenance/alarm", "{}").contains("NOSPACE");
+        });
 
     var write = put(one, "a");
     untilTrouble(one, "etcdctl alarm disarm");
@@ -197,14 +195,13 @@ class EtcdTroubleTest extends StoreTroubleContract {
       long began = System.nanoTime();
       Awaitility.await("four logins")
           .atMost(Duration.ofMinutes(2))
-          .until(
-              () -> {
-                assertThat(backend.read("a"))
-                    .failsWithin(LONG)
-                    .withThrowableThat()
-                    .withMessageContaining("check etcd.username");
-                return etcd.logins() == 4;
-              });
+          .until(() -> {
+            assertThat(backend.read("a"))
+                .failsWithin(LONG)
+                .withThrowableThat()
+                .withMessageContaining("check etcd.username");
+            return etcd.logins() == 4;
+          });
       assertThat(Duration.ofNanos(System.nanoTime() - began))
           .isGreaterThan(Duration.ofMillis(250 + 500 + 1_000)); // chance may halve each pause
 

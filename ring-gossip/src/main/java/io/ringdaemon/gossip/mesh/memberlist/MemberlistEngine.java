@@ -245,20 +245,19 @@ public final class MemberlistEngine implements MeshEngine {
   private void send(Directive.Send send) {
     send.to()
         .address()
-        .ifPresent(
-            address ->
-                sendPacket(
-                    address,
-                    send.messages(),
-                    send.checksum(),
-                    Wire.Delivery.of(
-                        () -> {},
-                        why -> {
-                          metrics.dropped(why);
-                          if (why == Loss.UNREACHABLE) {
-                            onLoop(() -> onNoAnswer(send.to()));
-                          }
-                        })));
+        .ifPresent(address ->
+            sendPacket(
+                address,
+                send.messages(),
+                send.checksum(),
+                Wire.Delivery.of(
+                    () -> {},
+                    why -> {
+                      metrics.dropped(why);
+                      if (why == Loss.UNREACHABLE) {
+                        onLoop(() -> onNoAnswer(send.to()));
+                      }
+                    })));
   }
 
   private void onNoAnswer(Endpoint endpoint) {
@@ -279,25 +278,24 @@ public final class MemberlistEngine implements MeshEngine {
     directive
         .to()
         .address()
-        .ifPresent(
-            address ->
-                transport.ask(
-                    address,
-                    new Single(directive.ping()),
-                    directive.timeout(),
-                    new NettyTransport.ReplyHandler() {
-                      @Override
-                      public void answered(StreamMessage answer) {
-                        if (answer instanceof Single one
-                            && one.message() instanceof Ack ack
-                            && ack.sequence() == sequence) {
-                          onLoop(() -> swim().answeredOnStream(sequence));
-                        }
-                      }
+        .ifPresent(address ->
+            transport.ask(
+                address,
+                new Single(directive.ping()),
+                directive.timeout(),
+                new NettyTransport.ReplyHandler() {
+                  @Override
+                  public void answered(StreamMessage answer) {
+                    if (answer instanceof Single one
+                        && one.message() instanceof Ack ack
+                        && ack.sequence() == sequence) {
+                      onLoop(() -> swim().answeredOnStream(sequence));
+                    }
+                  }
 
-                      @Override
-                      public void failed(String why, boolean refused) {}
-                    }));
+                  @Override
+                  public void failed(String why, boolean refused) {}
+                }));
   }
 
   @Override
@@ -321,38 +319,35 @@ public final class MemberlistEngine implements MeshEngine {
         new NettyTransport.ReplyHandler() {
           @Override
           public void answered(StreamMessage answer) {
-            onLoop(
-                () -> {
-                  joining.remove(address);
-                  if (answer instanceof PushPull state) {
-                    delivery.written();
-                    problems.answered(address);
-                    merge(state, () -> peerAt(address), true);
-                  } else {
-                    String why =
-                        answer instanceof Failure failure ? printable(failure.text()) : "?";
-                    if (why.equals(NOT_RUNNING)) {
-                      mesh.onUnreachable(address, why);
-                    } else {
-                      mesh.onRefused(address, "refused us: " + why, true);
-                    }
-                    delivery.lost(Loss.UNREACHABLE);
-                  }
-                });
+            onLoop(() -> {
+              joining.remove(address);
+              if (answer instanceof PushPull state) {
+                delivery.written();
+                problems.answered(address);
+                merge(state, () -> peerAt(address), true);
+              } else {
+                String why = answer instanceof Failure failure ? printable(failure.text()) : "?";
+                if (why.equals(NOT_RUNNING)) {
+                  mesh.onUnreachable(address, why);
+                } else {
+                  mesh.onRefused(address, "refused us: " + why, true);
+                }
+                delivery.lost(Loss.UNREACHABLE);
+              }
+            });
           }
 
           @Override
           public void failed(String why, boolean refused) {
-            onLoop(
-                () -> {
-                  boolean joins = joining.remove(address) != null; // or it was this node itself
-                  if (joins && refused) {
-                    mesh.onRefused(address, why, true);
-                  } else if (joins) {
-                    mesh.onUnreachable(address, why);
-                  }
-                  delivery.lost(Loss.UNREACHABLE);
-                });
+            onLoop(() -> {
+              boolean joins = joining.remove(address) != null; // or it was this node itself
+              if (joins && refused) {
+                mesh.onRefused(address, why, true);
+              } else if (joins) {
+                mesh.onUnreachable(address, why);
+              }
+              delivery.lost(Loss.UNREACHABLE);
+            });
           }
         };
     addValues(request, complete -> transport.ask(to, complete, STREAM_TIMEOUT, answer));
@@ -368,10 +363,8 @@ public final class MemberlistEngine implements MeshEngine {
       return;
     }
     Supplier<byte[]> values = mesh.sharedState();
-    transport.execute(
-        () ->
-            then.accept(
-                new PushPull(nodes.join(), nodes.nodes(), ByteString.copyFrom(values.get()))));
+    transport.execute(() ->
+        then.accept(new PushPull(nodes.join(), nodes.nodes(), ByteString.copyFrom(values.get()))));
   }
 
   /** Otherwise this node would bring back what the cluster has removed. */
@@ -482,11 +475,10 @@ public final class MemberlistEngine implements MeshEngine {
         List.of(MessageCodec.encode(new Ping(sequence, name, source))),
         true,
         Wire.Delivery.of(() -> {}, why -> onLoop(() -> answer.complete(false))));
-    return answer.whenComplete(
-        (answered, never) -> {
-          pings.remove(sequence);
-          timer.cancel();
-        });
+    return answer.whenComplete((answered, never) -> {
+      pings.remove(sequence);
+      timer.cancel();
+    });
   }
 
   private Address ownAddress() {
@@ -552,12 +544,11 @@ public final class MemberlistEngine implements MeshEngine {
           choosePace();
         }
         List<Member> replaced = mesh.onAdded(member);
-        reachable.forEach(
-            (name, other) -> {
-              if (replaced.contains(other)) {
-                onLoop(() -> follow(swim().declareDead(name, now())));
-              }
-            });
+        reachable.forEach((name, other) -> {
+          if (replaced.contains(other)) {
+            onLoop(() -> follow(swim().declareDead(name, now())));
+          }
+        });
       }
       case SUSPECT -> {
         if (known != null) {
@@ -581,9 +572,8 @@ public final class MemberlistEngine implements MeshEngine {
   /** The same name may appear at another address later, as another member. */
   private static Hello introduction(Alive node, Address address) {
     return NodeMeta.ringDaemon(node.meta())
-        .orElseGet(
-            () ->
-                Hello.newBuilder().setName(node.node()).setZone(NodeMeta.zone(node.meta())).build())
+        .orElseGet(() ->
+            Hello.newBuilder().setName(node.node()).setZone(NodeMeta.zone(node.meta())).build())
         .toBuilder()
         .setMemberId(node.node() + " " + address)
         .setAddress(address.toString())
@@ -672,28 +662,26 @@ public final class MemberlistEngine implements MeshEngine {
         metrics.dropped("memory");
         return;
       }
-      onLoop(
-          () -> {
-            waiting.addAndGet(-bytes);
-            if (mesh.running()) {
-              task.run();
-            }
-          });
+      onLoop(() -> {
+        waiting.addAndGet(-bytes);
+        if (mesh.running()) {
+          task.run();
+        }
+      });
     }
 
     @Override
     public void stream(
         StreamMessage message, String host, Consumer<Optional<StreamMessage>> answer) {
-      onLoop(
-          () -> {
-            if (!mesh.running()) {
-              answer.accept(Optional.of(new Failure(NOT_RUNNING)));
-            } else if (message instanceof PushPull state) {
-              answer(state, host, answer);
-            } else {
-              answer.accept(answer(message, host));
-            }
-          });
+      onLoop(() -> {
+        if (!mesh.running()) {
+          answer.accept(Optional.of(new Failure(NOT_RUNNING)));
+        } else if (message instanceof PushPull state) {
+          answer(state, host, answer);
+        } else {
+          answer.accept(answer(message, host));
+        }
+      });
     }
 
     private void answer(PushPull state, String host, Consumer<Optional<StreamMessage>> answer) {

@@ -191,34 +191,32 @@ final class NettyTransport extends NettyNetwork {
                       ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(MAX_DATAGRAM))
                   .handler(new Datagrams(receiver))
                   .bind(new InetSocketAddress(host, chosen));
-          packets.addListener(
-              done -> {
-                if (done.isSuccess()) {
-                  channels.add(packets.channel());
-                  datagrams = packets.channel();
-                  bound.complete(chosen);
-                } else if (port == 0 && attempts > 1) { // free for TCP, but not for UDP
-                  streams
-                      .channel()
-                      .close()
-                      .addListener(gone -> bind(host, port, receiver, attempts - 1, bound));
-                } else {
-                  bound.completeExceptionally(done.cause());
-                }
-              });
+          packets.addListener(done -> {
+            if (done.isSuccess()) {
+              channels.add(packets.channel());
+              datagrams = packets.channel();
+              bound.complete(chosen);
+            } else if (port == 0 && attempts > 1) { // free for TCP, but not for UDP
+              streams
+                  .channel()
+                  .close()
+                  .addListener(gone -> bind(host, port, receiver, attempts - 1, bound));
+            } else {
+              bound.completeExceptionally(done.cause());
+            }
+          });
         });
   }
 
   private void listen(ChannelFuture binding, CompletableFuture<Integer> failed, IntConsumer then) {
-    binding.addListener(
-        done -> {
-          if (done.isSuccess()) {
-            channels.add(binding.channel());
-            then.accept(((InetSocketAddress) binding.channel().localAddress()).getPort());
-          } else {
-            failed.completeExceptionally(done.cause());
-          }
-        });
+    binding.addListener(done -> {
+      if (done.isSuccess()) {
+        channels.add(binding.channel());
+        then.accept(((InetSocketAddress) binding.channel().localAddress()).getPort());
+      } else {
+        failed.completeExceptionally(done.cause());
+      }
+    });
   }
 
   /** Sends a packet. {@code delivery} says whether it was written, not whether it arrived. */
@@ -231,14 +229,13 @@ final class NettyTransport extends NettyNetwork {
     } else {
       InetSocketAddress target = new InetSocketAddress(to.ip(), to.port());
       udp.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(packet), target))
-          .addListener(
-              done -> {
-                if (done.isSuccess()) {
-                  delivery.written();
-                } else {
-                  delivery.lost(Loss.UNREACHABLE);
-                }
-              });
+          .addListener(done -> {
+            if (done.isSuccess()) {
+              delivery.written();
+            } else {
+              delivery.lost(Loss.UNREACHABLE);
+            }
+          });
     }
   }
 
@@ -290,10 +287,9 @@ final class NettyTransport extends NettyNetwork {
       ChannelFuture unused = ((DuplexChannel) channel).shutdownOutput();
     } else {
       tls.closeOutbound()
-          .addListener(
-              sent -> {
-                ChannelFuture unused = ((DuplexChannel) channel).shutdownOutput();
-              });
+          .addListener(sent -> {
+            ChannelFuture unused = ((DuplexChannel) channel).shutdownOutput();
+          });
     }
   }
 
@@ -348,27 +344,25 @@ final class NettyTransport extends NettyNetwork {
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.max(1, timeout.toMillis()))
             .handler(pipeline(Side.DIALER, host, to.port(), () -> handler))
             .connect(new InetSocketAddress(to.ip(), to.port()));
-    connecting.addListener(
-        connected -> {
-          if (!connected.isSuccess()) {
+    connecting.addListener(connected -> {
+      if (!connected.isSuccess()) {
+        held.addAndGet(-bytes.length);
+        failed.accept(Loss.UNREACHABLE, unreachable(connected.cause(), timeout).reason());
+        return;
+      }
+      Channel channel = connecting.channel();
+      channel
+          .writeAndFlush(Unpooled.wrappedBuffer(bytes))
+          .addListener(done -> {
             held.addAndGet(-bytes.length);
-            failed.accept(Loss.UNREACHABLE, unreachable(connected.cause(), timeout).reason());
-            return;
-          }
-          Channel channel = connecting.channel();
-          channel
-              .writeAndFlush(Unpooled.wrappedBuffer(bytes))
-              .addListener(
-                  done -> {
-                    held.addAndGet(-bytes.length);
-                    if (done.isSuccess()) {
-                      written.accept(channel);
-                    } else {
-                      channel.pipeline().fireExceptionCaught(done.cause()); // may be due to TLS
-                      failed.accept(Loss.UNREACHABLE, "closed the connection");
-                    }
-                  });
-        });
+            if (done.isSuccess()) {
+              written.accept(channel);
+            } else {
+              channel.pipeline().fireExceptionCaught(done.cause()); // may be due to TLS
+              failed.accept(Loss.UNREACHABLE, "closed the connection");
+            }
+          });
+    });
   }
 
   private ChannelInitializer<Channel> pipeline(
@@ -526,11 +520,10 @@ final class NettyTransport extends NettyNetwork {
       try {
         reader
             .add(bytes)
-            .ifPresent(
-                message -> {
-                  complete = true;
-                  receiver.stream(message, host, answer -> answer(context, answer));
-                });
+            .ifPresent(message -> {
+              complete = true;
+              receiver.stream(message, host, answer -> answer(context, answer));
+            });
       } catch (MalformedValueException e) {
         fail(context, reader.failure(Side.ACCEPTOR));
       }
@@ -539,9 +532,8 @@ final class NettyTransport extends NettyNetwork {
     private void answer(ChannelHandlerContext context, Optional<StreamMessage> answer) {
       ByteBuf bytes =
           answer
-              .map(
-                  message ->
-                      Unpooled.wrappedBuffer(StreamCodec.encode(reader.envelope(), message, false)))
+              .map(message ->
+                  Unpooled.wrappedBuffer(StreamCodec.encode(reader.envelope(), message, false)))
               .orElse(Unpooled.EMPTY_BUFFER);
       context.writeAndFlush(bytes).addListener(ChannelFutureListener.CLOSE);
     }
@@ -617,12 +609,11 @@ final class NettyTransport extends NettyNetwork {
       try {
         reader
             .add(bytes)
-            .ifPresent(
-                answered -> {
-                  done = true;
-                  answer.answered(answered);
-                  ChannelFuture unused = context.close();
-                });
+            .ifPresent(answered -> {
+              done = true;
+              answer.answered(answered);
+              ChannelFuture unused = context.close();
+            });
       } catch (MalformedValueException e) {
         String why = reader.failure(Side.DIALER).description();
         fail(why.isEmpty() ? "answers with something else than gossip" : why, true);

@@ -153,10 +153,8 @@ final class Swim {
   List<Directive> declareDead(String name, long now) {
     members
         .find(name)
-        .ifPresent(
-            node ->
-                members.dead(
-                    new Dead(node.alive().incarnation(), name, members.self().name()), now));
+        .ifPresent(node ->
+            members.dead(new Dead(node.alive().incarnation(), name, members.self().name()), now));
     return done(now);
   }
 

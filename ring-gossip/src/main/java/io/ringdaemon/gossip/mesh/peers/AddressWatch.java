@@ -74,19 +74,17 @@ final class AddressWatch {
   /** The address was chosen by route. */
   void watchChosen(InetAddress bound, AdvertiseAddress.Chosen chosen) {
     rule =
-        Optional.of(
-            seeds ->
-                AdvertiseAddress.better(chosen, bound, seeds, network)
-                    .map(
-                        better ->
-                            new Finding(
-                                "this node advertises %s, but should use %s, %s"
-                                    .formatted(
-                                        chosen.ip().getHostAddress(),
-                                        better.ip().getHostAddress(),
-                                        better.why()),
-                                true))
-                    .or(() -> missing(chosen.ip())));
+        Optional.of(seeds ->
+            AdvertiseAddress.better(chosen, bound, seeds, network)
+                .map(better ->
+                    new Finding(
+                        "this node advertises %s, but should use %s, %s"
+                            .formatted(
+                                chosen.ip().getHostAddress(),
+                                better.ip().getHostAddress(),
+                                better.why()),
+                        true))
+                .or(() -> missing(chosen.ip())));
   }
 
   /** The node advertises the address that it listens on. */
@@ -160,11 +158,10 @@ final class AddressWatch {
         && world.nanoTime() - lastCheck >= (checking ? MAX_WAIT : INTERVAL)) {
       lastCheck = world.nanoTime();
       checking = true;
-      tasks.offLoop(
-          () -> {
-            Optional<Finding> finding = rule.flatMap(it -> it.apply(seeds));
-            world.loop().execute(() -> onResult(finding));
-          });
+      tasks.offLoop(() -> {
+        Optional<Finding> finding = rule.flatMap(it -> it.apply(seeds));
+        world.loop().execute(() -> onResult(finding));
+      });
     }
   }
 

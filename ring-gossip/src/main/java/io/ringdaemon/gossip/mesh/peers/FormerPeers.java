@@ -65,30 +65,23 @@ final class FormerPeers {
 
   /** A node has become a peer. */
   void onMet() {
-    undecided.ifPresent(
-        saved -> {
-          names.clear();
-          names.putAll(saved.names());
-        });
+    undecided.ifPresent(saved -> {
+      names.clear();
+      names.putAll(saved.names());
+    });
     undecided = Optional.empty();
   }
 
   /** Why this node doesn't know which cluster it belongs to; empty if it does. */
   Optional<String> trouble() {
-    return undecided.map(
-        any ->
-            "its seeds have changed and none has answered, so it stays away from its former peers"
-                + " (to forget them, remove the file peers from data_dir)");
+    return undecided.map(any ->
+        "its seeds have changed and none has answered, so it stays away from its former peers"
+            + " (to forget them, remove the file peers from data_dir)");
   }
 
   PeerMemory.Saved toSave(PeerMemory.Saved current) {
-    return undecided.orElseGet(
-        () ->
-            new PeerMemory.Saved(
-                current.cluster(),
-                current.addresses(),
-                current.names(),
-                Optional.of(seeds),
-                names));
+    return undecided.orElseGet(() ->
+        new PeerMemory.Saved(
+            current.cluster(), current.addresses(), current.names(), Optional.of(seeds), names));
   }
 }

@@ -69,19 +69,18 @@ final class JoinRequests {
 
     private void start(Map<String, Resolver.Resolved> found) {
       Map<String, List<String>> selected = new LinkedHashMap<>();
-      found.forEach(
-          (seed, resolved) -> {
-            if (resolved.addresses().isEmpty()) {
-              outcome.put(seed, JoinResult.failed(resolved.problem()));
-              return;
-            }
-            List<String> sampled =
-                Resolver.sample(resolved.addresses(), Resolver.SAMPLE, world.chance());
-            outcome.put(seed, JoinResult.failed("no answer within " + TIMEOUT.toSeconds() + " s"));
-            waiting.put(seed, sampled.size());
-            selected.put(seed, sampled);
-            sampled.forEach(address -> why.put(address, UNREACHABLE));
-          });
+      found.forEach((seed, resolved) -> {
+        if (resolved.addresses().isEmpty()) {
+          outcome.put(seed, JoinResult.failed(resolved.problem()));
+          return;
+        }
+        List<String> sampled =
+            Resolver.sample(resolved.addresses(), Resolver.SAMPLE, world.chance());
+        outcome.put(seed, JoinResult.failed("no answer within " + TIMEOUT.toSeconds() + " s"));
+        waiting.put(seed, sampled.size());
+        selected.put(seed, sampled);
+        sampled.forEach(address -> why.put(address, UNREACHABLE));
+      });
       timer = world.loop().after(TIMEOUT, this::finish);
       selected.forEach((seed, sampled) -> sampled.forEach(address -> dial(seed, address)));
       finishIfDone();

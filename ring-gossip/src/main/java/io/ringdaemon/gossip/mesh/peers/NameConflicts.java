@@ -46,18 +46,17 @@ final class NameConflicts {
     peers.prefer(id.name(), other.id(), false);
     probe
         .ask(other.peer(), other.address(), TIMEOUT)
-        .thenAccept(
-            answered -> {
-              if (answered) {
-                peers.prefer(id.name(), other.id(), true);
-              } else {
-                LOG.info(
-                    "A peer has another address. peer={} address={} before={}",
-                    id,
-                    member.address(),
-                    other.address());
-                peers.prefer(id.name(), member.id(), false);
-              }
-            });
+        .thenAccept(answered -> {
+          if (answered) {
+            peers.prefer(id.name(), other.id(), true);
+          } else {
+            LOG.info(
+                "A peer has another address. peer={} address={} before={}",
+                id,
+                member.address(),
+                other.address());
+            peers.prefer(id.name(), member.id(), false);
+          }
+        });
   }
 }

@@ -183,13 +183,12 @@ public final class PeerMesh implements Mesh {
     }
     return engine
         .hasName(address, name, RECOGNITION_TIMEOUT)
-        .thenApply(
-            same -> {
-              if (same && running()) {
-                engine.contact(address, Wire.Delivery.IGNORED);
-              }
-              return same ? JoinResult.ANSWERED : failures.getOrDefault(address, NOT_THERE);
-            });
+        .thenApply(same -> {
+          if (same && running()) {
+            engine.contact(address, Wire.Delivery.IGNORED);
+          }
+          return same ? JoinResult.ANSWERED : failures.getOrDefault(address, NOT_THERE);
+        });
   }
 
   @Override
@@ -296,13 +295,12 @@ public final class PeerMesh implements Mesh {
   @Override
   public void send(NodeLife to, byte[] message) {
     byte[] copy = message.clone();
-    onLoop(
-        () ->
-            peers
-                .reachableAddress(to)
-                .filter(address -> running())
-                .ifPresentOrElse(
-                    address -> engine.send(address, copy), () -> metrics.dropped("unreachable")));
+    onLoop(() ->
+        peers
+            .reachableAddress(to)
+            .filter(address -> running())
+            .ifPresentOrElse(
+                address -> engine.send(address, copy), () -> metrics.dropped("unreachable")));
   }
 
   @Override
@@ -341,14 +339,13 @@ public final class PeerMesh implements Mesh {
   public CompletionStage<Boolean> probe(NodeLife peer, Duration limit) {
     Duration timeout = Collections.min(List.of(limit, config.pingInterval()));
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    onLoop(
-        () ->
-            peers
-                .lastAddress(peer)
-                .filter(address -> running())
-                .ifPresentOrElse(
-                    address -> engine.probe(peer, address, timeout).thenAccept(answer::complete),
-                    () -> answer.complete(false)));
+    onLoop(() ->
+        peers
+            .lastAddress(peer)
+            .filter(address -> running())
+            .ifPresentOrElse(
+                address -> engine.probe(peer, address, timeout).thenAccept(answer::complete),
+                () -> answer.complete(false)));
     return answer;
   }
 
@@ -356,18 +353,17 @@ public final class PeerMesh implements Mesh {
   public CompletionStage<Map<String, JoinResult>> join(List<String> seeds) {
     CompletableFuture<Map<String, JoinResult>> answered = new CompletableFuture<>();
     List<String> wanted = seeds.stream().distinct().toList();
-    onLoop(
-        () -> {
-          if (running()) {
-            rejoin.joined(wanted.stream().filter(seed -> Seed.parse(seed).isPresent()).toList());
-            joins.join(wanted, answered);
-          } else {
-            Map<String, JoinResult> refused = new LinkedHashMap<>();
-            wanted.forEach(
-                seed -> refused.put(seed, JoinResult.failed("this node is starting or leaving")));
-            answered.complete(refused);
-          }
-        });
+    onLoop(() -> {
+      if (running()) {
+        rejoin.joined(wanted.stream().filter(seed -> Seed.parse(seed).isPresent()).toList());
+        joins.join(wanted, answered);
+      } else {
+        Map<String, JoinResult> refused = new LinkedHashMap<>();
+        wanted.forEach(
+            seed -> refused.put(seed, JoinResult.failed("this node is starting or leaving")));
+        answered.complete(refused);
+      }
+    });
     return answered;
   }
 
@@ -390,25 +386,23 @@ public final class PeerMesh implements Mesh {
     try {
       services
           .blocking()
-          .execute(
-              () -> {
-                try {
-                  credentials.use(WatchedFiles.read(security.protection()));
-                  useCredentials();
-                  world
-                      .loop()
-                      .execute(
-                          () -> {
-                            engine.label(clusterLabel, security.anyLabel());
-                            membership.rename(clusterLabel);
-                            label = new ClusterLabel(clusterLabel, !security.anyLabel());
-                            savedPeers.changed();
-                            done.complete(null);
-                          });
-                } catch (RuntimeException e) {
-                  done.completeExceptionally(new MeshException(String.valueOf(e.getMessage()), e));
-                }
-              });
+          .execute(() -> {
+            try {
+              credentials.use(WatchedFiles.read(security.protection()));
+              useCredentials();
+              world
+                  .loop()
+                  .execute(() -> {
+                    engine.label(clusterLabel, security.anyLabel());
+                    membership.rename(clusterLabel);
+                    label = new ClusterLabel(clusterLabel, !security.anyLabel());
+                    savedPeers.changed();
+                    done.complete(null);
+                  });
+            } catch (RuntimeException e) {
+              done.completeExceptionally(new MeshException(String.valueOf(e.getMessage()), e));
+            }
+          });
     } catch (RejectedExecutionException e) {
       done.completeExceptionally(new MeshException("the mesh is stopping, or too busy", e));
     }
@@ -436,16 +430,15 @@ public final class PeerMesh implements Mesh {
 
   @Override
   public CompletionStage<Void> leave() {
-    onLoop(
-        () -> {
-          if (!running()) {
-            end();
-            return;
-          }
-          phase = Phase.LEAVING;
-          world.loop().after(GOODBYE_TIMEOUT, this::end);
-          engine.sendGoodbyes(peers.reachableAddresses()).thenRun(() -> onLoop(this::end));
-        });
+    onLoop(() -> {
+      if (!running()) {
+        end();
+        return;
+      }
+      phase = Phase.LEAVING;
+      world.loop().after(GOODBYE_TIMEOUT, this::end);
+      engine.sendGoodbyes(peers.reachableAddresses()).thenRun(() -> onLoop(this::end));
+    });
     return ended;
   }
 
@@ -474,59 +467,52 @@ public final class PeerMesh implements Mesh {
 
   @Override
   public CompletionStage<Void> start(Listener meshListener) {
-    offLoop(
-        () -> {
-          try {
-            credentials.use(WatchedFiles.read(config.security().protection()));
-            services.use(credentials.value());
-            credentialProblem().ifPresent(LOG::warn);
-            resolve(config.bindHost(), host -> bind(host, meshListener));
-          } catch (SecretFileException e) {
-            fail(String.valueOf(e.getMessage()), e);
-          }
-        });
+    offLoop(() -> {
+      try {
+        credentials.use(WatchedFiles.read(config.security().protection()));
+        services.use(credentials.value());
+        credentialProblem().ifPresent(LOG::warn);
+        resolve(config.bindHost(), host -> bind(host, meshListener));
+      } catch (SecretFileException e) {
+        fail(String.valueOf(e.getMessage()), e);
+      }
+    });
     return started;
   }
 
   private void bind(InetAddress host, Listener meshListener) {
     engine
         .bind(Address.of(host, 1).ip().getHostAddress(), config.bindPort())
-        .whenComplete(
-            (port, e) -> {
-              if (e == null) {
-                advertise(host, port, meshListener);
-              } else {
-                fail(
-                    e instanceof MeshException ? String.valueOf(e.getMessage()) : cannotListen(e),
-                    e);
-              }
-            });
+        .whenComplete((port, e) -> {
+          if (e == null) {
+            advertise(host, port, meshListener);
+          } else {
+            fail(e instanceof MeshException ? String.valueOf(e.getMessage()) : cannotListen(e), e);
+          }
+        });
   }
 
   private void advertise(InetAddress bound, int port, Listener meshListener) {
     int shown = config.advertisePort() == 0 ? port : config.advertisePort();
     if (!config.advertiseHost().isEmpty()) {
-      offLoop(
-          () ->
-              resolve(
-                  config.advertiseHost(),
-                  ip -> {
-                    addressWatch.watchConfigured(config.advertiseHost(), ip, config.followsName());
-                    begin(Address.of(ip, shown), meshListener);
-                  }));
+      offLoop(() ->
+          resolve(
+              config.advertiseHost(),
+              ip -> {
+                addressWatch.watchConfigured(config.advertiseHost(), ip, config.followsName());
+                begin(Address.of(ip, shown), meshListener);
+              }));
     } else if (AdvertiseAddress.needed(bound)) {
-      onLoop(
-          () ->
-              resolver
-                  .resolve(config.seeds())
-                  .thenAccept(
-                      seeds -> offLoop(() -> advertiseByRoute(bound, shown, seeds, meshListener))));
+      onLoop(() ->
+          resolver
+              .resolve(config.seeds())
+              .thenAccept(
+                  seeds -> offLoop(() -> advertiseByRoute(bound, shown, seeds, meshListener))));
     } else {
-      offLoop(
-          () -> {
-            addressWatch.watchBound(bound);
-            begin(Address.of(bound, shown), meshListener);
-          });
+      offLoop(() -> {
+        addressWatch.watchBound(bound);
+        begin(Address.of(bound, shown), meshListener);
+      });
     }
   }
 
@@ -555,24 +541,22 @@ public final class PeerMesh implements Mesh {
       fail("peers can't connect to " + address, new IllegalArgumentException());
       return;
     }
-    savedPeers.load(
-        loaded -> {
-          if (phase != Phase.NEW) {
-            return; // stopped meanwhile
-          }
-          phase = Phase.RUNNING;
-          listener = meshListener;
-          self = selfAt(address.toString());
-          former.load(loaded); // before the first call is answered
-          engine.introduce(address);
-          engine.label(config.clusterLabel(), config.security().anyLabel());
-          lastCheck = world.nanoTime();
-          checks = PeriodicTask.startOnBeat(world.loop(), CHECK_INTERVAL, this::checkEverySecond);
-          findPeers(loaded);
-          LOG.debug(
-              "The mesh has started. node={} life={} address={}", id.name(), id.life(), address);
-          started.complete(null);
-        });
+    savedPeers.load(loaded -> {
+      if (phase != Phase.NEW) {
+        return; // stopped meanwhile
+      }
+      phase = Phase.RUNNING;
+      listener = meshListener;
+      self = selfAt(address.toString());
+      former.load(loaded); // before the first call is answered
+      engine.introduce(address);
+      engine.label(config.clusterLabel(), config.security().anyLabel());
+      lastCheck = world.nanoTime();
+      checks = PeriodicTask.startOnBeat(world.loop(), CHECK_INTERVAL, this::checkEverySecond);
+      findPeers(loaded);
+      LOG.debug("The mesh has started. node={} life={} address={}", id.name(), id.life(), address);
+      started.complete(null);
+    });
   }
 
   private void findPeers(PeerMemory.Saved loaded) {

@@ -200,10 +200,8 @@ public final class PeerTable {
         && !id.name().equals(self.name())
         && (atAddress == null || rebooted)
         && named(id.name()).stream()
-            .allMatch(
-                other ->
-                    other.id.life() < id.life()
-                        && (other == atAddress || !other.state.reachable()));
+            .allMatch(other ->
+                other.id.life() < id.life() && (other == atAddress || !other.state.reachable()));
   }
 
   /** The member sent a message. */
@@ -301,11 +299,9 @@ public final class PeerTable {
       } else if (!entry.published.reachable()) {
         current(entry.id.name())
             .filter(winner -> severalNodes(entry, winner))
-            .ifPresent(
-                winner ->
-                    problems.add(
-                        duplicate(
-                            entry.id.name(), winner.member.address(), entry.member.address())));
+            .ifPresent(winner ->
+                problems.add(
+                    duplicate(entry.id.name(), winner.member.address(), entry.member.address())));
       }
     }
     return problems;

@@ -62,13 +62,12 @@ public final class Problems {
   /** The seeds were resolved. */
   public void onResolved(Map<String, Resolver.Resolved> found) {
     seedOf.clear();
-    found.forEach(
-        (seed, resolved) -> {
-          resolved.addresses().forEach(address -> seedOf.put(address, seed));
-          if (resolved.addresses().isEmpty() && config.seeds().contains(seed)) {
-            failures.put(seed, JoinResult.failed(resolved.problem()));
-          }
-        });
+    found.forEach((seed, resolved) -> {
+      resolved.addresses().forEach(address -> seedOf.put(address, seed));
+      if (resolved.addresses().isEmpty() && config.seeds().contains(seed)) {
+        failures.put(seed, JoinResult.failed(resolved.problem()));
+      }
+    });
     failures.keySet().retainAll(found.keySet());
     excluding.retainAll(seedOf.keySet());
   }
@@ -143,12 +142,11 @@ public final class Problems {
     noSeed(peers, retryInterval, canLead, now);
     long retention = Math.max(MIN_RETENTION, 2 * config.rejoinInterval().toNanos());
     refusals.values().removeIf(refusal -> world.nanoTime() - refusal.at > retention);
-    refusals.forEach(
-        (address, refusal) -> {
-          if (!repeated(address, refusal)) {
-            now.add(refusal.text);
-          }
-        });
+    refusals.forEach((address, refusal) -> {
+      if (!repeated(address, refusal)) {
+        now.add(refusal.text);
+      }
+    });
     for (String duplicate : peers.duplicates(ownAddress)) {
       if (logLimiter.allows(duplicate, world.nanoTime())) {
         LOG.warn("{}", duplicate);

@@ -148,11 +148,10 @@ final class Rejoin {
   public boolean hasSeeds(String ownAddress) {
     return config.seeds().stream()
         .map(seed -> resolvedSeeds.getOrDefault(seed, NOT_RESOLVED).addresses())
-        .anyMatch(
-            found ->
-                found.isEmpty()
-                    || found.stream()
-                        .anyMatch(it -> !it.equals(ownAddress) && !ownAddresses.containsKey(it)));
+        .anyMatch(found ->
+            found.isEmpty()
+                || found.stream()
+                    .anyMatch(it -> !it.equals(ownAddress) && !ownAddresses.containsKey(it)));
   }
 
   /** The addresses that the seeds had at the last attempt. */
@@ -281,12 +280,11 @@ final class Rejoin {
     problems.onResolved(found);
     resolvedSeeds = found;
     Set<String> skip = new LinkedHashSet<>(peers.reachableAddresses());
-    ownAddresses.forEach(
-        (address, at) -> {
-          if (world.nanoTime() - at < TRY_OWN_AGAIN) {
-            skip.add(address);
-          }
-        });
+    ownAddresses.forEach((address, at) -> {
+      if (world.nanoTime() - at < TRY_OWN_AGAIN) {
+        skip.add(address);
+      }
+    });
     List<String> resolved = new ArrayList<>();
     found.values().forEach(seed -> resolved.addAll(seed.addresses()));
     Map<String, String> names = new LinkedHashMap<>(remembered);

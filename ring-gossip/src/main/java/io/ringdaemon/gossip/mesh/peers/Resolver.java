@@ -70,11 +70,10 @@ public final class Resolver {
     var timer = world.loop().after(TIMEOUT, () -> answer.complete(latest(seeds)));
     var unused =
         CompletableFuture.allOf(open)
-            .thenRun(
-                () -> {
-                  timer.cancel();
-                  answer.complete(latest(seeds));
-                });
+            .thenRun(() -> {
+              timer.cancel();
+              answer.complete(latest(seeds));
+            });
     return answer;
   }
 
@@ -121,9 +120,8 @@ public final class Resolver {
       CompletableFuture<Void> started = new CompletableFuture<>();
       lookups.put(text, started);
       lookup(seed.get())
-          .whenComplete(
-              (found, failure) ->
-                  world.loop().execute(() -> onResult(text, started, found, failure)));
+          .whenComplete((found, failure) ->
+              world.loop().execute(() -> onResult(text, started, found, failure)));
       return Optional.of(started);
     }
     return Optional.of(open);
@@ -164,12 +162,11 @@ public final class Resolver {
           network
               .dns()
               .services(seed.host())
-              .thenCompose(
-                  targets -> {
-                    CompletableFuture<Set<String>> all = new CompletableFuture<>();
-                    world.loop().execute(() -> new Targets(seed, all).start(targets));
-                    return all;
-                  });
+              .thenCompose(targets -> {
+                CompletableFuture<Set<String>> all = new CompletableFuture<>();
+                world.loop().execute(() -> new Targets(seed, all).start(targets));
+                return all;
+              });
     };
   }
 
@@ -179,22 +176,20 @@ public final class Resolver {
    */
   private CompletionStage<List<InetAddress>> host(String name) {
     CompletableFuture<List<InetAddress>> answer = new CompletableFuture<>();
-    hosts.add(
-        () -> {
-          try {
-            answer.complete(List.of(network.lookup(name)));
-          } catch (UnknownHostException | SecurityException e) {
-            answer.completeExceptionally(
-                new DnsClient.UnknownNameException("unknown host", isOutage(e)));
-          }
-          world
-              .loop()
-              .execute(
-                  () -> {
-                    hostLookupRunning = false;
-                    nextHost();
-                  });
-        });
+    hosts.add(() -> {
+      try {
+        answer.complete(List.of(network.lookup(name)));
+      } catch (UnknownHostException | SecurityException e) {
+        answer.completeExceptionally(
+            new DnsClient.UnknownNameException("unknown host", isOutage(e)));
+      }
+      world
+          .loop()
+          .execute(() -> {
+            hostLookupRunning = false;
+            nextHost();
+          });
+    });
     nextHost();
     return answer;
   }
@@ -244,12 +239,10 @@ public final class Resolver {
         DnsClient.Target target = byText.getOrDefault(text, targets.get(0));
         int port = seed.port() == 0 ? target.port() : seed.port();
         ips(target.host())
-            .whenComplete(
-                (ips, failure) ->
-                    world
-                        .loop()
-                        .execute(
-                            () -> onAddresses(failure == null ? addresses(ips, port) : Set.of())));
+            .whenComplete((ips, failure) ->
+                world
+                    .loop()
+                    .execute(() -> onAddresses(failure == null ? addresses(ips, port) : Set.of())));
       }
     }
 

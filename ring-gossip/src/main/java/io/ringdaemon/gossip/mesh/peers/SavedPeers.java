@@ -34,11 +34,10 @@ final class SavedPeers {
 
   /** Loads what was saved and passes it on, on the loop. Passes nothing if it can't be read. */
   void load(Consumer<PeerMemory.Saved> then) {
-    offLoop(
-        () -> {
-          PeerMemory.Saved loaded = read();
-          world.loop().execute(() -> then.accept(loaded));
-        });
+    offLoop(() -> {
+      PeerMemory.Saved loaded = read();
+      world.loop().execute(() -> then.accept(loaded));
+    });
   }
 
   void changed() {
@@ -55,11 +54,10 @@ final class SavedPeers {
     busy = true;
     lastSave = now;
     PeerMemory.Saved saved = current.get();
-    offLoop(
-        () -> {
-          String failure = trySave(saved);
-          world.loop().execute(() -> onSaved(failure));
-        });
+    offLoop(() -> {
+      String failure = trySave(saved);
+      world.loop().execute(() -> onSaved(failure));
+    });
   }
 
   /** Returns why {@code saved} could not be saved, or an empty text. */
@@ -102,14 +100,13 @@ final class SavedPeers {
     try {
       network
           .blocking()
-          .execute(
-              () -> {
-                try {
-                  task.run();
-                } catch (RejectedExecutionException e) {
-                  LOG.debug("the loop ended meanwhile", e);
-                }
-              });
+          .execute(() -> {
+            try {
+              task.run();
+            } catch (RejectedExecutionException e) {
+              LOG.debug("the loop ended meanwhile", e);
+            }
+          });
     } catch (RejectedExecutionException e) {
       busy = false;
       LOG.warn("There are too many blocking tasks.", e);

@@ -27,16 +27,14 @@ record DetourReport(
 
   List<String> problems() {
     List<String> lines = new ArrayList<>();
-    sent.forEach(
-        (relay, members) ->
-            lines.add(
-                "this node can't connect to %s, so its messages go through %s. %s"
-                    .formatted(names(members), relay, Problems.DETOUR_WORKS)));
-    received.forEach(
-        (relay, members) ->
-            lines.add(
-                "%s can't connect to this node, so messages to it go through %s. %s"
-                    .formatted(names(members), relay, Problems.DETOUR_WORKS)));
+    sent.forEach((relay, members) ->
+        lines.add(
+            "this node can't connect to %s, so its messages go through %s. %s"
+                .formatted(names(members), relay, Problems.DETOUR_WORKS)));
+    received.forEach((relay, members) ->
+        lines.add(
+            "%s can't connect to this node, so messages to it go through %s. %s"
+                .formatted(names(members), relay, Problems.DETOUR_WORKS)));
     if (!unreached.isEmpty()) {
       lines.add(
           ("this node can't connect to %s, and no peer can relay its messages. Jobs, pools and locks"

@@ -331,16 +331,14 @@ final class Detours {
   /** By relay, the members that need one to reach this node, although it needs none for them. */
   private Map<String, Set<String>> received(Set<String> detoured) {
     Map<String, Set<String>> received = new TreeMap<>();
-    callers.forEach(
-        (link, caller) -> {
-          Optional<String> relay = nameAt(caller.relay);
-          boolean lasts = world.nanoTime() - link.began() > 3 * TRIAL_INTERVAL;
-          if (lasts && relay.isPresent() && !detoured.contains(caller.address)) {
-            nameAt(caller.address)
-                .ifPresent(
-                    it -> received.computeIfAbsent(relay.get(), any -> new TreeSet<>()).add(it));
-          }
-        });
+    callers.forEach((link, caller) -> {
+      Optional<String> relay = nameAt(caller.relay);
+      boolean lasts = world.nanoTime() - link.began() > 3 * TRIAL_INTERVAL;
+      if (lasts && relay.isPresent() && !detoured.contains(caller.address)) {
+        nameAt(caller.address)
+            .ifPresent(it -> received.computeIfAbsent(relay.get(), any -> new TreeSet<>()).add(it));
+      }
+    });
     return received;
   }
 

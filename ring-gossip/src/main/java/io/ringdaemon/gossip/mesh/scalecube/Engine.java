@@ -75,13 +75,12 @@ final class Engine {
     this.events = events;
     SCALECUBE.setLevel(Level.SEVERE); // its own lines repeat each event and each failed seed
     if (HOOKED.compareAndSet(false, true)) {
-      Hooks.onErrorDropped(
-          e -> {
-            if (!(e instanceof MeshTransport.UndeliveredException)) {
-              ORPHANED.increment();
-              LOG.warn("The membership layer has an unhandled error.", e);
-            }
-          });
+      Hooks.onErrorDropped(e -> {
+        if (!(e instanceof MeshTransport.UndeliveredException)) {
+          ORPHANED.increment();
+          LOG.warn("The membership layer has an unhandled error.", e);
+        }
+      });
     }
   }
 
@@ -146,13 +145,12 @@ final class Engine {
     }
 
     private void stop() {
-      thread.schedule(
-          () -> {
-            metadata.stop();
-            membership.stop();
-            gossip.stop();
-            thread.dispose();
-          });
+      thread.schedule(() -> {
+        metadata.stop();
+        membership.stop();
+        gossip.stop();
+        thread.dispose();
+      });
     }
   }
 
@@ -164,18 +162,16 @@ final class Engine {
         .metadataTimeout((int) MeshTiming.METADATA_TIMEOUT.toMillis())
         .failureDetector(
             f -> f.pingInterval((int) timing.pingInterval().toMillis())) // for suspicions
-        .gossip(
-            g ->
-                g.gossipInterval(timing.gossipInterval().toMillis())
-                    .gossipFanout(2)
-                    .gossipRepeatMult(1))
-        .membership(
-            m ->
-                m.seedMembers(seeds)
-                    .syncInterval(10_000)
-                    .syncTimeout(3_000)
-                    .suspicionMult(MeshTiming.SUSPICION_MULT)
-                    .namespace(SwimCheck.NAMESPACE));
+        .gossip(g ->
+            g.gossipInterval(timing.gossipInterval().toMillis())
+                .gossipFanout(2)
+                .gossipRepeatMult(1))
+        .membership(m ->
+            m.seedMembers(seeds)
+                .syncInterval(10_000)
+                .syncTimeout(3_000)
+                .suspicionMult(MeshTiming.SUSPICION_MULT)
+                .namespace(SwimCheck.NAMESPACE));
   }
 
   /** An exception here would end scalecube's subscription for good. */

@@ -58,11 +58,8 @@ final class GossipRounds implements GossipProtocol {
 
   @Override
   public Mono<String> spread(Message message) {
-    return Mono.defer(
-        () ->
-            !transport.isOldNews(message) && remember(message)
-                ? gossip.spread(message)
-                : Mono.empty());
+    return Mono.defer(() ->
+        !transport.isOldNews(message) && remember(message) ? gossip.spread(message) : Mono.empty());
   }
 
   @Override

@@ -118,11 +118,10 @@ final class PathTests {
       var unused =
           probes
               .findRelay(helpers.get(), address, step.multipliedBy(2))
-              .thenAccept(
-                  relay -> {
-                    Duration grace = step.plusNanos(SLOWER * (world.nanoTime() - asked));
-                    relay.ifPresentOrElse(it -> tryAnew(it, grace), this::endWithoutResult);
-                  });
+              .thenAccept(relay -> {
+                Duration grace = step.plusNanos(SLOWER * (world.nanoTime() - asked));
+                relay.ifPresentOrElse(it -> tryAnew(it, grace), this::endWithoutResult);
+              });
     }
 
     /** A connection that a firewall has forgotten needs no detour, but only a new one. */

@@ -52,12 +52,11 @@ public final class AdvertiseAddress {
           network
               .sourceAddress(seed.ip())
               .filter(ip -> fits(ip, onlyIpv4))
-              .map(
-                  ip ->
-                      new Chosen(
-                          ip,
-                          ip.isLoopbackAddress() ? Source.LOOPBACK : Source.SEED_ROUTE,
-                          "by route to seed " + seed));
+              .map(ip ->
+                  new Chosen(
+                      ip,
+                      ip.isLoopbackAddress() ? Source.LOOPBACK : Source.SEED_ROUTE,
+                      "by route to seed " + seed));
       if (found.isPresent() && !found.get().ip().isLoopbackAddress()) {
         return found;
       }
@@ -77,12 +76,11 @@ public final class AdvertiseAddress {
         .filter(address -> isPrivate(address.ip()))
         .findFirst()
         .or(() -> addresses.stream().findFirst())
-        .map(
-            address ->
-                new Chosen(
-                    address.ip(),
-                    Source.INTERFACE,
-                    "the address of interface " + address.interfaceName()))
+        .map(address ->
+            new Chosen(
+                address.ip(),
+                Source.INTERFACE,
+                "the address of interface " + address.interfaceName()))
         .or(() -> loopback.stream().findFirst());
   }
 

@@ -59,14 +59,13 @@ public final class MeshMetrics {
     metrics.gauge(
         "ring_daemon_mesh_connections", "Open gossip connections, both ways", connections::get);
     Stream.of(PeerState.values())
-        .forEach(
-            state ->
-                metrics.gauge(
-                    "ring_daemon_mesh_peers",
-                    "Peers by state",
-                    () -> peers.get().stream().filter(peer -> peer.state() == state).count(),
-                    "state",
-                    state.name().toLowerCase(Locale.ROOT)));
+        .forEach(state ->
+            metrics.gauge(
+                "ring_daemon_mesh_peers",
+                "Peers by state",
+                () -> peers.get().stream().filter(peer -> peer.state() == state).count(),
+                "state",
+                state.name().toLowerCase(Locale.ROOT)));
   }
 
   /** Counts a frame or connection. {@code reason} is never text from the network. */

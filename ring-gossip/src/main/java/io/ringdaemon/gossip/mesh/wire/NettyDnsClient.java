@@ -96,19 +96,18 @@ final class NettyDnsClient implements DnsClient {
     try {
       question
           .apply(resolver())
-          .addListener(
-              (Future<R> done) -> {
-                if (!done.isSuccess()) {
-                  answer.completeExceptionally(explain(done.cause()));
-                  return;
-                }
-                List<T> found = read.apply(done.getNow());
-                if (found.isEmpty()) {
-                  answer.completeExceptionally(new UnknownNameException("no such record"));
-                } else {
-                  answer.complete(found);
-                }
-              });
+          .addListener((Future<R> done) -> {
+            if (!done.isSuccess()) {
+              answer.completeExceptionally(explain(done.cause()));
+              return;
+            }
+            List<T> found = read.apply(done.getNow());
+            if (found.isEmpty()) {
+              answer.completeExceptionally(new UnknownNameException("no such record"));
+            } else {
+              answer.complete(found);
+            }
+          });
     } catch (RuntimeException e) { // closed, or an invalid name
       answer.completeExceptionally(new UnknownNameException(String.valueOf(e.getMessage()), true));
     }

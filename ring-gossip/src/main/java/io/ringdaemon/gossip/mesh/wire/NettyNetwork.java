@@ -75,16 +75,14 @@ public abstract class NettyNetwork implements NetworkServices {
       dns.close();
       channels
           .close()
-          .addListener(
-              all ->
-                  group
-                      .shutdownGracefully(0, 1, TimeUnit.SECONDS)
-                      .addListener(
-                          gone -> {
-                            blocking.shutdown();
+          .addListener(all ->
+              group
+                  .shutdownGracefully(0, 1, TimeUnit.SECONDS)
+                  .addListener(gone -> {
+                    blocking.shutdown();
 
-                            closed.complete(null);
-                          }));
+                    closed.complete(null);
+                  }));
     }
     return closed;
   }

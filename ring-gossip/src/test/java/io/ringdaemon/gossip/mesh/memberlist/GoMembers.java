@@ -215,9 +215,8 @@ final class GoMembers {
       store.start().toCompletableFuture().get(10, TimeUnit.SECONDS);
       loop.execute(() -> store.watch(key, ring::set));
       say("we see dskit's instances", () -> active(ring.get()).equals(Set.of("go1", "go2")), SOON);
-      loop.execute(
-          () ->
-              store.cas(key, now -> now.with(ours.withTimestamp(world.now().getEpochSecond(), 0))));
+      loop.execute(() ->
+          store.cas(key, now -> now.with(ours.withTimestamp(world.now().getEpochSecond(), 0))));
       say(
           "dskit sees our instance",
           () -> go1.seen.contains("\"ours\":\"ACTIVE\"") && go2.seen.contains("\"ours\""),
@@ -228,18 +227,16 @@ final class GoMembers {
       say("dskit sees that ours left", () -> !go1.seen.contains("\"ours\""), SOON);
       InstanceDesc ghost =
           InstanceDesc.of("ghost", "127.0.0.1:2", "").withState(InstanceState.ACTIVE);
-      loop.execute(
-          () ->
-              store.cas(
-                  key, now -> now.with(ghost.withTimestamp(world.now().getEpochSecond() * 2, 0))));
+      loop.execute(() ->
+          store.cas(
+              key, now -> now.with(ghost.withTimestamp(world.now().getEpochSecond() * 2, 0))));
       say("dskit sees a ghost from the future", () -> go1.seen.contains("\"ghost\""), SOON);
       loop.execute(() -> store.cas(key, now -> now.without("ghost")));
       say("the ghost is gone there, too", () -> !go1.seen.contains("\"ghost\""), SOON);
-      loop.execute(
-          () ->
-              store.cas(
-                  key,
-                  now -> now.with(ghost.withTimestamp(now.timestampFor("ghost", world.now()), 0))));
+      loop.execute(() ->
+          store.cas(
+              key,
+              now -> now.with(ghost.withTimestamp(now.timestampFor("ghost", world.now()), 0))));
       say("its name can be used again", () -> go1.seen.contains("\"ghost\""), SOON);
       store.stop().toCompletableFuture().get(10, TimeUnit.SECONDS);
     }

@@ -28,12 +28,10 @@ class MemberlistFuzzTest {
             packet ->
                 packet
                     .messages()
-                    .forEach(
-                        message -> {
-                          byte[] bytes = MessageCodec.encode(message);
-                          assertThat(MessageCodec.decode(bytes, 0, bytes.length))
-                              .isEqualTo(message);
-                        }));
+                    .forEach(message -> {
+                      byte[] bytes = MessageCodec.encode(message);
+                      assertThat(MessageCodec.decode(bytes, 0, bytes.length)).isEqualTo(message);
+                    }));
   }
 
   @Test

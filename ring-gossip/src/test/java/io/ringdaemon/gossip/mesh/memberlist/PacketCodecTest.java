@@ -18,12 +18,11 @@ class PacketCodecTest {
   @Test
   void everyMessage() {
     Samples.messages()
-        .forEach(
-            (title, message) -> {
-              byte[] bytes = vector(title);
-              assertThat(MessageCodec.encode(message)).as(title).isEqualTo(bytes);
-              assertThat(MessageCodec.decode(bytes, 0, bytes.length)).isEqualTo(message);
-            });
+        .forEach((title, message) -> {
+          byte[] bytes = vector(title);
+          assertThat(MessageCodec.encode(message)).as(title).isEqualTo(bytes);
+          assertThat(MessageCodec.decode(bytes, 0, bytes.length)).isEqualTo(message);
+        });
     byte[] emptyPayload = vector("ack SeqNo=65536");
     assertThat(MessageCodec.decode(emptyPayload, 0, emptyPayload.length))
         .isEqualTo(new Message.Ack(65_536, Samples.bytes()));

@@ -65,14 +65,13 @@ final class SimulatedCluster {
     }
 
     void leave() {
-      loop.execute(
-          () -> {
-            byte[] farewell = MessageCodec.encode(swim.leave(now()));
-            for (Node other : nodes) {
-              send(new Directive.Send(other.endpoint, List.of(farewell), false));
-            }
-            loop.kill();
-          });
+      loop.execute(() -> {
+        byte[] farewell = MessageCodec.encode(swim.leave(now()));
+        for (Node other : nodes) {
+          send(new Directive.Send(other.endpoint, List.of(farewell), false));
+        }
+        loop.kill();
+      });
     }
 
     private void follow(List<Directive> directives) {
@@ -121,16 +120,14 @@ final class SimulatedCluster {
       time.after(
           LATENCY,
           () ->
-              to.loop.execute(
-                  () -> {
-                    byte[] answer =
-                        StreamCodec.encode(ENVELOPE, to.swim.all(join, to.now()), false);
-                    bytes += answer.length;
-                    to.follow(to.swim.merge(read(request, true), to.now()));
-                    time.after(
-                        LATENCY,
-                        () -> loop.execute(() -> follow(swim.merge(read(answer, false), now()))));
-                  }));
+              to.loop.execute(() -> {
+                byte[] answer = StreamCodec.encode(ENVELOPE, to.swim.all(join, to.now()), false);
+                bytes += answer.length;
+                to.follow(to.swim.merge(read(request, true), to.now()));
+                time.after(
+                    LATENCY,
+                    () -> loop.execute(() -> follow(swim.merge(read(answer, false), now()))));
+              }));
     }
 
     private static PushPull read(byte[] stream, boolean fromCaller) {
@@ -179,14 +176,11 @@ final class SimulatedCluster {
   boolean converged() {
     List<Node> running = running();
     return running.stream()
-        .allMatch(
-            node ->
-                node.seen.values().stream().filter(state -> !state.gone()).count()
-                        == running.size() - 1
-                    && running.stream()
-                        .allMatch(
-                            other ->
-                                other == node || node.seen.get(other.name) == NodeState.ALIVE));
+        .allMatch(node ->
+            node.seen.values().stream().filter(state -> !state.gone()).count() == running.size() - 1
+                && running.stream()
+                    .allMatch(
+                        other -> other == node || node.seen.get(other.name) == NodeState.ALIVE));
   }
 
   Duration untilConverged(Duration limit) {

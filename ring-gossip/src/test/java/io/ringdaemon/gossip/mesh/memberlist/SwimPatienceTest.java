@@ -114,11 +114,10 @@ class SwimPatienceTest {
 
   private static List<Message> sent(List<Directive> directives) {
     return directives.stream()
-        .flatMap(
-            directive ->
-                directive instanceof Directive.Send send
-                    ? send.messages().stream()
-                    : Stream.<byte[]>empty())
+        .flatMap(directive ->
+            directive instanceof Directive.Send send
+                ? send.messages().stream()
+                : Stream.<byte[]>empty())
         .map(bytes -> MessageCodec.decode(bytes, 0, bytes.length))
         .toList();
   }

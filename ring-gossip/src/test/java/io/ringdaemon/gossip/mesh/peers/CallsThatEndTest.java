@@ -86,11 +86,10 @@ class CallsThatEndTest {
 
   private List<Boolean> beginProbe(String address) {
     List<Boolean> answer = new ArrayList<>();
-    node.enter(
-        () ->
-            probes
-                .probe(new NodeLife("peer", 1), address, Duration.ofMillis(500))
-                .thenAccept(answer::add));
+    node.enter(() ->
+        probes
+            .probe(new NodeLife("peer", 1), address, Duration.ofMillis(500))
+            .thenAccept(answer::add));
     return answer;
   }
 

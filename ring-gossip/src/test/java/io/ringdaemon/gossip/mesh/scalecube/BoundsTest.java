@@ -165,12 +165,11 @@ class BoundsTest {
   }
 
   private static Mono<Message> waiting(PendingRequests pending, String correlation) {
-    return Mono.create(
-        sink -> {
-          sink.onCancel(() -> pending.remove(correlation, sink));
-          if (!pending.add(correlation, sink)) {
-            sink.success();
-          }
-        });
+    return Mono.create(sink -> {
+      sink.onCancel(() -> pending.remove(correlation, sink));
+      if (!pending.add(correlation, sink)) {
+        sink.success();
+      }
+    });
   }
 }

@@ -81,11 +81,10 @@ public final class DetectionBench {
           all -> forget(cluster, all.get(0), all.get(size / 2)));
       faults.put("half of the hosts are cut off, s", all -> cut(cluster, size / 2));
       faults.put("all agree again after that cut, s", all -> heal(cluster));
-      faults.forEach(
-          (what, fault) -> {
-            figures.put(what, fault.applyAsDouble(inOrderOfIds(cluster, ids)));
-            restore(cluster);
-          });
+      faults.forEach((what, fault) -> {
+        figures.put(what, fault.applyAsDouble(inOrderOfIds(cluster, ids)));
+        restore(cluster);
+      });
     }
     return figures;
   }
@@ -153,14 +152,12 @@ public final class DetectionBench {
             Duration.ofMillis(250),
             () ->
                 cluster.running().stream()
-                    .allMatch(
-                        node ->
-                            node.mesh.peers().stream()
-                                .noneMatch(
-                                    peer ->
-                                        peer.state().reachable()
-                                            && side.contains(peer.address())
-                                                != side.contains(node.mesh.self().address())))));
+                    .allMatch(node ->
+                        node.mesh.peers().stream()
+                            .noneMatch(peer ->
+                                peer.state().reachable()
+                                    && side.contains(peer.address())
+                                        != side.contains(node.mesh.self().address())))));
   }
 
   private static void restore(VirtualCluster cluster) {

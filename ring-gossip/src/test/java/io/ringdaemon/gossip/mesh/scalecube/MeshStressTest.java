@@ -207,9 +207,8 @@ class MeshStressTest {
   /** Threads that a mesh makes. */
   private static Set<Thread> threads() {
     return Thread.getAllStackTraces().keySet().stream()
-        .filter(
-            thread ->
-                thread.getName().startsWith("mesh-") || thread.getName().startsWith("sc-cluster"))
+        .filter(thread ->
+            thread.getName().startsWith("mesh-") || thread.getName().startsWith("sc-cluster"))
         .collect(Collectors.toSet());
   }
 }

@@ -46,9 +46,8 @@ class NetworkFaultsTest {
     String absent = VirtualCluster.address("n3");
     AtomicBoolean isNews = new AtomicBoolean(); // the frame that is being sent
     cluster.network.tap = frame -> isNews.set(frame.getSwim().hasGossip());
-    cluster.network.weather(
-        (from, to, hello) ->
-            to.equals(absent) && isNews.get() ? List.of() : List.of(Duration.ZERO));
+    cluster.network.weather((from, to, hello) ->
+        to.equals(absent) && isNews.get() ? List.of() : List.of(Duration.ZERO));
     Node started = cluster.start("n4", SEED);
     cluster.time.runFor(Duration.ofSeconds(1));
     assertThat(missed.in(PeerState.ALIVE)).doesNotContain("n4");
@@ -108,12 +107,9 @@ class NetworkFaultsTest {
     String other = VirtualCluster.address("n3");
     String slow = VirtualCluster.address("n4");
     cluster.network.cut((from, to) -> Set.of(from, to).equals(Set.of(one, other)));
-    cluster.network.weather(
-        (from, to, hello) ->
-            List.of(
-                Set.of(from, to).equals(Set.of(one, slow))
-                    ? Duration.ofMillis(400)
-                    : Duration.ZERO));
+    cluster.network.weather((from, to, hello) ->
+        List.of(
+            Set.of(from, to).equals(Set.of(one, slow)) ? Duration.ofMillis(400) : Duration.ZERO));
     forget();
     cluster.time.runFor(Duration.ofMinutes(5));
     assertThat(ever(PeerState.DEAD)).isEmpty();
@@ -143,9 +139,8 @@ class NetworkFaultsTest {
   @Test
   void aLinkCutOneWayHarmsNobody() {
     cluster.gather(5);
-    cluster.network.cut(
-        (from, to) ->
-            from.equals(VirtualCluster.address("n2")) && to.equals(VirtualCluster.address("n3")));
+    cluster.network.cut((from, to) ->
+        from.equals(VirtualCluster.address("n2")) && to.equals(VirtualCluster.address("n3")));
     forget();
     cluster.time.runFor(Duration.ofMinutes(3));
     assertThat(ever(PeerState.DEAD)).isEmpty();

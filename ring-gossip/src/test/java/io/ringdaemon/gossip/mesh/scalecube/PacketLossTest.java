@@ -31,13 +31,11 @@ class PacketLossTest {
 
   @Test
   void framesArriveLateButCompleteInOrderAndBeforeTheClose() {
-    dial(
-        pipe -> {
-          network.loss = new PacketLoss(0.05, new SplittableRandom(1));
-          IntStream.range(0, 100)
-              .forEach(i -> pipe.send(new byte[] {(byte) i}, Wire.Delivery.IGNORED));
-          pipe.close();
-        });
+    dial(pipe -> {
+      network.loss = new PacketLoss(0.05, new SplittableRandom(1));
+      IntStream.range(0, 100).forEach(i -> pipe.send(new byte[] {(byte) i}, Wire.Delivery.IGNORED));
+      pipe.close();
+    });
 
     Duration took = time.runUntil(Duration.ofMinutes(1), () -> received.contains(CLOSED));
 

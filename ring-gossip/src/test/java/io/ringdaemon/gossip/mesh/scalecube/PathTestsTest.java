@@ -109,11 +109,10 @@ class PathTestsTest {
 
   static Stream<Arguments> cases() {
     return Stream.of(3, 10, 30, 60, 100)
-        .flatMap(
-            size ->
-                Stream.of(Fault.values())
-                    .filter(it -> it != Fault.LOSES_PACKETS)
-                    .map(it -> Arguments.of(size, it)));
+        .flatMap(size ->
+            Stream.of(Fault.values())
+                .filter(it -> it != Fault.LOSES_PACKETS)
+                .map(it -> Arguments.of(size, it)));
   }
 
   static List<Arguments> sample() {

@@ -46,12 +46,11 @@ final class Relay implements AutoCloseable {
       Socket acceptor = new Socket(InetAddress.getLoopbackAddress(), target);
       sockets.addAll(List.of(dialer, acceptor));
       start(() -> frames(connection, dialer, acceptor));
-      start(
-          () -> {
-            try (dialer) { // the end of one is the end of the other
-              acceptor.getInputStream().transferTo(dialer.getOutputStream());
-            }
-          });
+      start(() -> {
+        try (dialer) { // the end of one is the end of the other
+          acceptor.getInputStream().transferTo(dialer.getOutputStream());
+        }
+      });
     }
   }
 

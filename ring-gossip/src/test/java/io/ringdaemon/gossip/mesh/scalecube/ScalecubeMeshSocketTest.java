@@ -59,11 +59,8 @@ class ScalecubeMeshSocketTest extends MeshContract {
               PeerMemory.NONE,
               new NettyWire(loop, PeerCheck.ANYBODY),
               none);
-      assertThatThrownBy(
-              () ->
-                  mesh.start(new RecordingListener())
-                      .toCompletableFuture()
-                      .get(1, TimeUnit.MINUTES))
+      assertThatThrownBy(() ->
+              mesh.start(new RecordingListener()).toCompletableFuture().get(1, TimeUnit.MINUTES))
           .cause()
           .isInstanceOf(MeshException.class)
           .hasMessageContaining("0.0.0.0")

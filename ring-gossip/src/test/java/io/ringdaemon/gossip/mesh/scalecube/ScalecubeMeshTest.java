@@ -215,10 +215,9 @@ class ScalecubeMeshTest {
           return cluster.converged();
         });
     assertThat(
-            onAll(
-                node ->
-                    node.id().equals(fresh)
-                        || (node.of(old) == PeerState.DEAD && node.of(fresh) == PeerState.ALIVE)))
+            onAll(node ->
+                node.id().equals(fresh)
+                    || (node.of(old) == PeerState.DEAD && node.of(fresh) == PeerState.ALIVE)))
         .isTrue();
     cluster.time.runFor(Duration.ofMinutes(1));
     cluster.assertNoTwins();

@@ -58,9 +58,8 @@ class SickNodeTest {
   void aNodeThatIsOnTimeAgainDoesNotKeepADeadMemberForLong() {
     cluster.gather(6);
     Node late = cluster.nodes.get("n1");
-    cluster.network.weather(
-        (from, to, hello) ->
-            List.of(Duration.ofMillis(to.equals(VirtualCluster.address("n1")) ? 3_000 : 0)));
+    cluster.network.weather((from, to, hello) ->
+        List.of(Duration.ofMillis(to.equals(VirtualCluster.address("n1")) ? 3_000 : 0)));
     for (int i = 0; i < 60; i++) {
       late.loop.freeze(Duration.ofMillis(400));
       cluster.time.runFor(Duration.ofMillis(400));

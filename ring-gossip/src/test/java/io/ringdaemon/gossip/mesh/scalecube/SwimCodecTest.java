@@ -165,13 +165,12 @@ class SwimCodecTest {
     List<Message> broken = new ArrayList<>();
     message
         .getAllFields()
-        .forEach(
-            (field, value) -> {
-              if (!OPTIONAL.contains(field.getFullName())) {
-                broken.add(message.toBuilder().clearField(field).build());
-              }
-              inside(message, field, value, Inner::cleared, broken);
-            });
+        .forEach((field, value) -> {
+          if (!OPTIONAL.contains(field.getFullName())) {
+            broken.add(message.toBuilder().clearField(field).build());
+          }
+          inside(message, field, value, Inner::cleared, broken);
+        });
     return broken;
   }
 
@@ -179,13 +178,12 @@ class SwimCodecTest {
     List<Message> broken = new ArrayList<>();
     message
         .getAllFields()
-        .forEach(
-            (field, value) -> {
-              if (field.getJavaType() == FieldDescriptor.JavaType.STRING) {
-                broken.add(message.toBuilder().setField(field, bad).build());
-              }
-              inside(message, field, value, inner -> eachStringSetTo(inner, bad), broken);
-            });
+        .forEach((field, value) -> {
+          if (field.getJavaType() == FieldDescriptor.JavaType.STRING) {
+            broken.add(message.toBuilder().setField(field, bad).build());
+          }
+          inside(message, field, value, inner -> eachStringSetTo(inner, bad), broken);
+        });
     return broken;
   }
 

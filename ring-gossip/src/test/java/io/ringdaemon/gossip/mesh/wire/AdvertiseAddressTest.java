@@ -102,9 +102,8 @@ class AdvertiseAddressTest {
     List<Address> parsed =
         List.of(seeds).stream().map(seed -> Address.canonical(seed).orElseThrow()).toList();
     return AdvertiseAddress.choose(ip(bound), parsed, network)
-        .map(
-            chosen ->
-                Address.of(chosen.ip(), 1).host().replaceAll("[\\[\\]]", "") + " " + chosen.why());
+        .map(chosen ->
+            Address.of(chosen.ip(), 1).host().replaceAll("[\\[\\]]", "") + " " + chosen.why());
   }
 
   private void place(String name, String address) {

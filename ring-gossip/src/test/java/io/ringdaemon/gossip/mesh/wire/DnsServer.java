@@ -145,12 +145,11 @@ final class DnsServer implements AutoCloseable {
     } else {
       found.stream()
           .limit(most)
-          .forEach(
-              data ->
-                  response.addRecord(
-                      DnsSection.ANSWER,
-                      new DefaultDnsRawRecord(
-                          asked.name(), asked.type(), 60, Unpooled.wrappedBuffer(data))));
+          .forEach(data ->
+              response.addRecord(
+                  DnsSection.ANSWER,
+                  new DefaultDnsRawRecord(
+                      asked.name(), asked.type(), 60, Unpooled.wrappedBuffer(data))));
       response.setTruncated(found.size() > most);
     }
     return true;

@@ -139,11 +139,10 @@ final class Leveller {
   private final Map<String, Integer> zones = new HashMap<>();
   private final Map<List<Integer>, Integer> sorts = new HashMap<>();
   private final Set<Bin> busiestFirst =
-      new TreeSet<>(
-          (one, other) ->
-              one.level != other.level
-                  ? Double.compare(other.level, one.level)
-                  : one.position - other.position);
+      new TreeSet<>((one, other) ->
+          one.level != other.level
+              ? Double.compare(other.level, one.level)
+              : one.position - other.position);
   private final Bin[] receivers;
   private final double otherZone;
   private int effort;

@@ -229,12 +229,11 @@ public final class Planner {
     List<Load> willing = Stream.of(loads).filter(it -> it.worker().capacity() > 0).toList();
     long idle = willing.stream().filter(it -> it.worker().waiting() && it.items() == 0).count();
     Set<String> shortZones = new HashSet<>();
-    willing.forEach(
-        load ->
-            load.movable().stream()
-                .map(Demand::zone)
-                .filter(zone -> !zone.isEmpty() && !zone.equals(load.worker().zone()))
-                .forEach(shortZones::add));
+    willing.forEach(load ->
+        load.movable().stream()
+            .map(Demand::zone)
+            .filter(zone -> !zone.isEmpty() && !zone.equals(load.worker().zone()))
+            .forEach(shortZones::add));
     Predicate<Taker> receives =
         it ->
             !it.lastChoice()

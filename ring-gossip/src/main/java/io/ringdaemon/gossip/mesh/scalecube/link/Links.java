@@ -243,11 +243,10 @@ public final class Links {
    */
   private Optional<Link> callFrom(String address) {
     return inbound.stream()
-        .filter(
-            link ->
-                link.peer != null
-                    && link.peer.getAddress().equals(address)
-                    && link.peer.getRelay().isEmpty())
+        .filter(link ->
+            link.peer != null
+                && link.peer.getAddress().equals(address)
+                && link.peer.getRelay().isEmpty())
         .max((one, other) -> Long.signum(one.lastOfMembership - other.lastOfMembership));
   }
 
@@ -443,15 +442,14 @@ public final class Links {
         Frame parsed = parse(frame); // a stranger's frame is parsed off the loop
         world
             .loop()
-            .execute(
-                () -> {
-                  link.handled(pipe, frame.length);
-                  if (parsed == null && SealedSession.greets(frame)) {
-                    onSealed(link);
-                  } else {
-                    onFrame(link, parsed, frame.length);
-                  }
-                });
+            .execute(() -> {
+              link.handled(pipe, frame.length);
+              if (parsed == null && SealedSession.greets(frame)) {
+                onSealed(link);
+              } else {
+                onFrame(link, parsed, frame.length);
+              }
+            });
       }
 
       @Override
@@ -463,19 +461,18 @@ public final class Links {
       public void closed() {
         world
             .loop()
-            .execute(
-                () -> {
-                  if (link.state != Link.State.OPEN) {
-                    failed(link, new Wire.Unreachable("closed the connection"));
-                    return;
-                  }
-                  close(link);
-                  if (link.lane == Link.Lane.MEMBERSHIP) {
-                    events.connectionLost(link.address);
-                  } else if (link.lane == Link.Lane.GOSSIP) {
-                    events.gossipConnectionLost(link.address);
-                  }
-                });
+            .execute(() -> {
+              if (link.state != Link.State.OPEN) {
+                failed(link, new Wire.Unreachable("closed the connection"));
+                return;
+              }
+              close(link);
+              if (link.lane == Link.Lane.MEMBERSHIP) {
+                events.connectionLost(link.address);
+              } else if (link.lane == Link.Lane.GOSSIP) {
+                events.gossipConnectionLost(link.address);
+              }
+            });
       }
     };
   }

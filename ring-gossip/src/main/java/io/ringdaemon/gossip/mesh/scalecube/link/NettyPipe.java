@@ -153,15 +153,14 @@ final class NettyPipe extends SimpleChannelInboundHandler<byte[]> implements Wir
     bytes.writeInt(frame.length).writeBytes(frame);
     channel
         .writeAndFlush(bytes)
-        .addListener(
-            done -> {
-              unsent.addAndGet(-size);
-              if (done.isSuccess()) {
-                delivery.written();
-              } else {
-                delivery.lost(Loss.UNREACHABLE);
-              }
-            });
+        .addListener(done -> {
+          unsent.addAndGet(-size);
+          if (done.isSuccess()) {
+            delivery.written();
+          } else {
+            delivery.lost(Loss.UNREACHABLE);
+          }
+        });
   }
 
   @Override

@@ -113,16 +113,15 @@ final class NettyRelay {
             .connect(new InetSocketAddress(to.ip(), to.port()));
     Channel member = dialing.channel();
     pipeline.addLast(new Copier(member));
-    dialing.addListener(
-        done -> {
-          if (done.isSuccess()) {
-            ChannelFuture unused = caller.writeAndFlush(Unpooled.wrappedBuffer(new byte[] {MARK}));
-            caller.read();
-            member.read();
-          } else {
-            ChannelFuture unused = caller.close();
-          }
-        });
+    dialing.addListener(done -> {
+      if (done.isSuccess()) {
+        ChannelFuture unused = caller.writeAndFlush(Unpooled.wrappedBuffer(new byte[] {MARK}));
+        caller.read();
+        member.read();
+      } else {
+        ChannelFuture unused = caller.close();
+      }
+    });
   }
 
   private static FixedRecvByteBufAllocator oneChunk() {
@@ -142,14 +141,13 @@ final class NettyRelay {
     @Override
     public void channelRead(ChannelHandlerContext from, Object bytes) {
       to.writeAndFlush(bytes)
-          .addListener(
-              written -> {
-                if (written.isSuccess()) {
-                  from.read();
-                } else {
-                  ChannelFuture unused = from.close();
-                }
-              });
+          .addListener(written -> {
+            if (written.isSuccess()) {
+              from.read();
+            } else {
+              ChannelFuture unused = from.close();
+            }
+          });
     }
 
     @Override

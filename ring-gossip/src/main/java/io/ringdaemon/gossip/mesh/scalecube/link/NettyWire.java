@@ -88,15 +88,14 @@ public final class NettyWire extends NettyNetwork implements Wire {
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, marks())
             .childHandler(frames(accepted, Side.ACCEPTOR, "", 0))
             .bind(new InetSocketAddress(host, port));
-    binding.addListener(
-        done -> {
-          if (!done.isSuccess()) {
-            bound.completeExceptionally(done.cause());
-            return;
-          }
-          channels.add(binding.channel());
-          bound.complete(((InetSocketAddress) binding.channel().localAddress()).getPort());
-        });
+    binding.addListener(done -> {
+      if (!done.isSuccess()) {
+        bound.completeExceptionally(done.cause());
+        return;
+      }
+      channels.add(binding.channel());
+      bound.complete(((InetSocketAddress) binding.channel().localAddress()).getPort());
+    });
     return bound;
   }
 
@@ -137,12 +136,11 @@ public final class NettyWire extends NettyNetwork implements Wire {
     dialer(timeout)
         .handler(handler)
         .connect(new InetSocketAddress(to.ip(), to.port()))
-        .addListener(
-            done -> {
-              if (!done.isSuccess()) {
-                failed.accept(unreachable(done.cause(), timeout));
-              }
-            });
+        .addListener(done -> {
+          if (!done.isSuccess()) {
+            failed.accept(unreachable(done.cause(), timeout));
+          }
+        });
   }
 
   private Bootstrap dialer(Duration timeout) {

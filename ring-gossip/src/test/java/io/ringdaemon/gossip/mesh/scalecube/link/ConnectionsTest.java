@@ -58,13 +58,12 @@ class ConnectionsTest {
   /** Returns what became of the message. */
   private List<String> send() {
     List<String> delivery = new ArrayList<>();
-    node.enter(
-        () ->
-            links.send(
-                PEER,
-                Link.Lane.MEMBERSHIP,
-                MESSAGE,
-                Wire.Delivery.of(() -> delivery.add("written"), why -> delivery.add(why.label()))));
+    node.enter(() ->
+        links.send(
+            PEER,
+            Link.Lane.MEMBERSHIP,
+            MESSAGE,
+            Wire.Delivery.of(() -> delivery.add("written"), why -> delivery.add(why.label()))));
     settle();
     return delivery;
   }

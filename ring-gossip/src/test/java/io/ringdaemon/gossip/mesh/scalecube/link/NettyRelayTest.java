@@ -118,11 +118,10 @@ class NettyRelayTest {
 
     byte[] large = new byte[Wire.MAX_FRAME];
     new SplittableRandom(1).nextBytes(large);
-    loop.execute(
-        () -> {
-          far.pipe().introduced();
-          far.send(new byte[] {2});
-        });
+    loop.execute(() -> {
+      far.pipe().introduced();
+      far.send(new byte[] {2});
+    });
     assertThat(near.next()).isEqualTo(new byte[] {2});
     near.send(large);
     assertThat(far.next()).isEqualTo(large);

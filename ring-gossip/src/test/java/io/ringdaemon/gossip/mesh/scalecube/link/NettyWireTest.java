@@ -77,11 +77,10 @@ class NettyWireTest {
       Caller caller = callers.take();
       send(socket, 1);
       assertThat(caller.next()).isEqualTo("1 off the loop");
-      loop.execute(
-          () -> {
-            caller.pipe().introduced();
-            caller.pipe().send(new byte[0], Wire.Delivery.IGNORED);
-          });
+      loop.execute(() -> {
+        caller.pipe().introduced();
+        caller.pipe().send(new byte[0], Wire.Delivery.IGNORED);
+      });
       assertThat(new DataInputStream(socket.getInputStream()).readInt()).isZero();
       send(socket, 2);
       assertThat(caller.next()).isEqualTo("2 on the loop");
