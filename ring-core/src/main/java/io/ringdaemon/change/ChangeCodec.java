@@ -16,16 +16,14 @@ public final class ChangeCodec extends CommandCodec<Change, Effect> {
 
   @Override
   protected void encode(Change change, ChangeRequest.Builder into) {
-    if (change instanceof Change.Forget forget) {
-      into.getForgetBuilder().addAllIds(forget.ids()).setAllOrNothing(forget.allOrNothing());
-    } else if (change instanceof Change.ForgetUnhealthy all) {
-      into.getForgetUnhealthyBuilder().setForce(all.force());
-    } else if (change instanceof Change.SetReadOnly set) {
-      into.getReadOnlyBuilder().setInstanceId(set.instanceId()).setOn(set.on());
-    } else if (change instanceof Change.Resign resign) {
-      into.getResignBuilder().setLeaderId(resign.leaderId()).setEpoch(resign.epoch());
-    } else {
-      throw new IllegalStateException("no such change: " + change);
+    switch (change) {
+      case Change.Forget forget ->
+          into.getForgetBuilder().addAllIds(forget.ids()).setAllOrNothing(forget.allOrNothing());
+      case Change.ForgetUnhealthy all -> into.getForgetUnhealthyBuilder().setForce(all.force());
+      case Change.SetReadOnly set ->
+          into.getReadOnlyBuilder().setInstanceId(set.instanceId()).setOn(set.on());
+      case Change.Resign resign ->
+          into.getResignBuilder().setLeaderId(resign.leaderId()).setEpoch(resign.epoch());
     }
   }
 

@@ -22,24 +22,20 @@ public final class PartitionChangeCodec extends CommandCodec<PartitionChange, Pa
 
   @Override
   protected void encode(PartitionChange change, ChangeRequest.Builder into) {
-    if (change instanceof PartitionChange.Edit edit) {
-      into.getEditPartitionBuilder()
-          .setPartition(edit.partition())
-          .setState(edit.state().map(PartitionState::word).orElse(""))
-          .setLock(
-              edit.locked()
-                  .map(on -> on ? EditPartition.Lock.LOCK : EditPartition.Lock.UNLOCK)
-                  .orElse(EditPartition.Lock.KEEP));
-    } else if (change instanceof PartitionChange.Add add) {
-      into.setAddPartition(add.partition());
-    } else if (change instanceof PartitionChange.Remove remove) {
-      into.setRemovePartition(remove.partition());
-    } else if (change instanceof PartitionChange.AddOwner add) {
-      into.getAddOwnerBuilder().setOwner(add.owner()).setPartition(add.partition());
-    } else if (change instanceof PartitionChange.RemoveOwner remove) {
-      into.setRemoveOwner(remove.owner());
-    } else {
-      throw new IllegalStateException("no such change: " + change);
+    switch (change) {
+      case PartitionChange.Edit edit ->
+          into.getEditPartitionBuilder()
+              .setPartition(edit.partition())
+              .setState(edit.state().map(PartitionState::word).orElse(""))
+              .setLock(
+                  edit.locked()
+                      .map(on -> on ? EditPartition.Lock.LOCK : EditPartition.Lock.UNLOCK)
+                      .orElse(EditPartition.Lock.KEEP));
+      case PartitionChange.Add add -> into.setAddPartition(add.partition());
+      case PartitionChange.Remove remove -> into.setRemovePartition(remove.partition());
+      case PartitionChange.AddOwner add ->
+          into.getAddOwnerBuilder().setOwner(add.owner()).setPartition(add.partition());
+      case PartitionChange.RemoveOwner remove -> into.setRemoveOwner(remove.owner());
     }
   }
 

@@ -27,25 +27,24 @@ public abstract class CommandCodec<C, T> {
 
   public byte[] encode(CommandMessage<C, T> message) {
     ChangeMessage.Builder proto = ChangeMessage.newBuilder();
-    if (message instanceof CommandMessage.Ask<C, T> ask) {
-      proto.setAsk(request(ask.request()));
-    } else if (message instanceof CommandMessage.Apply<C, T> apply) {
-      proto.getApplyBuilder().setRequest(request(apply.request())).setPermit(apply.permit());
-    } else if (message instanceof CommandMessage.Permit<C, T> permit) {
-      proto.getPermitBuilder().setId(permit.id()).setPermit(permit.permit());
-    } else if (message instanceof CommandMessage.Accepted<C, T> accepted) {
-      proto.setAccepted(ChangeAccepted.newBuilder().setId(accepted.id()));
-    } else if (message instanceof CommandMessage.Completed<C, T> completed) {
-      proto.setResult(result(completed.id(), completed.result()));
-    } else if (message instanceof CommandMessage.Applied<C, T> applied) {
-      proto.setApplied(result(applied.id(), applied.result()));
-    } else if (message instanceof CommandMessage.NotLeading<C, T> not) {
-      proto.getNotLeadingBuilder().setId(not.id()).setEpoch(not.epoch());
-      not.leader()
-          .ifPresent(
-              node -> proto.getNotLeadingBuilder().setNode(node.name()).setLife(node.life()));
-    } else {
-      throw new IllegalStateException("unexpected message: " + message);
+    switch (message) {
+      case CommandMessage.Ask<C, T> ask -> proto.setAsk(request(ask.request()));
+      case CommandMessage.Apply<C, T> apply ->
+          proto.getApplyBuilder().setRequest(request(apply.request())).setPermit(apply.permit());
+      case CommandMessage.Permit<C, T> permit ->
+          proto.getPermitBuilder().setId(permit.id()).setPermit(permit.permit());
+      case CommandMessage.Accepted<C, T> accepted ->
+          proto.setAccepted(ChangeAccepted.newBuilder().setId(accepted.id()));
+      case CommandMessage.Completed<C, T> completed ->
+          proto.setResult(result(completed.id(), completed.result()));
+      case CommandMessage.Applied<C, T> applied ->
+          proto.setApplied(result(applied.id(), applied.result()));
+      case CommandMessage.NotLeading<C, T> not -> {
+        proto.getNotLeadingBuilder().setId(not.id()).setEpoch(not.epoch());
+        not.leader()
+            .ifPresent(
+                node -> proto.getNotLeadingBuilder().setNode(node.name()).setLife(node.life()));
+      }
     }
     return proto.build().toByteArray();
   }

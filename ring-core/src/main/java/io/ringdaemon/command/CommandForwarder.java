@@ -233,41 +233,43 @@ public final class CommandForwarder<C extends Command, T>
   }
 
   private void execute(Directive<C, T> directive) {
-    if (directive instanceof Directive.Send<C, T> send) {
-      byte[] message = codec.encode(sendable(send));
-      if (send.message() instanceof CommandMessage.Ask) {
-        courier.request(send.to(), topic, message);
-      } else {
-        courier.send(send.to(), topic, message);
+    switch (directive) {
+      case Directive.Send<C, T> send -> {
+        byte[] message = codec.encode(sendable(send));
+        if (send.message() instanceof CommandMessage.Ask) {
+          courier.request(send.to(), topic, message);
+        } else {
+          courier.send(send.to(), topic, message);
+        }
       }
-    } else if (directive instanceof Directive.Execute<C, T> execute) {
-      execute(execute.request());
-    } else if (directive instanceof Directive.ApplyForLeader<C, T> apply) {
-      Request<C> request = apply.request();
-      var unused =
-          result(request)
-              .thenAccept(
-                  done -> execute(protocol.onAppliedForLeader(request, done, world.nanoTime())));
-    } else if (directive instanceof Directive.MergeResult<C, T> merge) {
-      var unused =
-          executor
-              .mergeResult(merge.request(), merge.result())
-              .whenComplete((done, failure) -> executed(merge.request().id(), merge.result()));
-    } else if (directive instanceof Directive.MergeAndAnswer<C, T> forwarded) {
-      var unused =
-          executor
-              .mergeResult(forwarded.request(), forwarded.result())
-              .whenComplete(
-                  (done, failure) -> answer(forwarded.request().id(), forwarded.result()));
-    } else if (directive instanceof Directive.Answer<C, T> answer) {
-      answer(answer.id(), answer.result());
-    } else if (directive instanceof Directive.Timeout<C, T> timeout) {
-      count("answered", "sent to clients", "timeout");
-      Optional.ofNullable(waiting.remove(timeout.id()))
-          .ifPresent(future ->
-              future.completeExceptionally(new TimeoutException("nobody answered in time")));
-    } else {
-      throw new IllegalStateException("unexpected directive: " + directive);
+      case Directive.Execute<C, T> execute -> execute(execute.request());
+      case Directive.ApplyForLeader<C, T> apply -> {
+        Request<C> request = apply.request();
+        var unused =
+            result(request)
+                .thenAccept(
+                    done -> execute(protocol.onAppliedForLeader(request, done, world.nanoTime())));
+      }
+      case Directive.MergeResult<C, T> merge -> {
+        var unused =
+            executor
+                .mergeResult(merge.request(), merge.result())
+                .whenComplete((done, failure) -> executed(merge.request().id(), merge.result()));
+      }
+      case Directive.MergeAndAnswer<C, T> forwarded -> {
+        var unused =
+            executor
+                .mergeResult(forwarded.request(), forwarded.result())
+                .whenComplete(
+                    (done, failure) -> answer(forwarded.request().id(), forwarded.result()));
+      }
+      case Directive.Answer<C, T> answer -> answer(answer.id(), answer.result());
+      case Directive.Timeout<C, T> timeout -> {
+        count("answered", "sent to clients", "timeout");
+        Optional.ofNullable(waiting.remove(timeout.id()))
+            .ifPresent(future ->
+                future.completeExceptionally(new TimeoutException("nobody answered in time")));
+      }
     }
   }
 

@@ -396,35 +396,34 @@ public final class CommandProtocol<C extends Command, T> {
   public List<Directive<C, T>> onMessage(
       NodeLife from, CommandMessage<C, T> message, long now, ClusterView<C> view) {
     List<Directive<C, T>> todo = new ArrayList<>();
-    if (message instanceof CommandMessage.Ask<C, T> ask) {
-      onAsk(from, ask.request(), now, view, todo);
-    } else if (message instanceof CommandMessage.Apply<C, T> apply) {
-      onApply(from, apply, now, view, todo);
-    } else if (message instanceof CommandMessage.Permit<C, T> permit) {
-      Task<C> task = tasks.get(permit.id());
-      if (task != null
-          && task.writer.equals(Optional.of(from))
-          && now - task.startedAt < PERMIT_VALIDITY.toNanos()) {
-        task.permit = permit.permit();
-        permits.put(from, task.permit);
-        apply(task, now, todo);
+    switch (message) {
+      case CommandMessage.Ask<C, T> ask -> onAsk(from, ask.request(), now, view, todo);
+      case CommandMessage.Apply<C, T> apply -> onApply(from, apply, now, view, todo);
+      case CommandMessage.Permit<C, T> permit -> {
+        Task<C> task = tasks.get(permit.id());
+        if (task != null
+            && task.writer.equals(Optional.of(from))
+            && now - task.startedAt < PERMIT_VALIDITY.toNanos()) {
+          task.permit = permit.permit();
+          permits.put(from, task.permit);
+          apply(task, now, todo);
+        }
       }
-    } else if (message instanceof CommandMessage.Accepted<C, T> accepted) {
-      pendingAt(from, accepted.id()).ifPresent(pending -> onResponse(pending, now));
-    } else if (message instanceof CommandMessage.Completed<C, T> completed) {
-      pendingAt(from, completed.id())
-          .ifPresent(pending -> todo.add(onCompleted(pending, completed.result(), now)));
-    } else if (message instanceof CommandMessage.Applied<C, T> applied) {
-      Task<C> task = tasks.get(applied.id());
-      if (task != null && task.writer.equals(Optional.of(from))) {
-        task.writer = Optional.empty();
-        todo.add(new Directive.MergeResult<>(task.request, applied.result()));
+      case CommandMessage.Accepted<C, T> accepted ->
+          pendingAt(from, accepted.id()).ifPresent(pending -> onResponse(pending, now));
+      case CommandMessage.Completed<C, T> completed ->
+          pendingAt(from, completed.id())
+              .ifPresent(pending -> todo.add(onCompleted(pending, completed.result(), now)));
+      case CommandMessage.Applied<C, T> applied -> {
+        Task<C> task = tasks.get(applied.id());
+        if (task != null && task.writer.equals(Optional.of(from))) {
+          task.writer = Optional.empty();
+          todo.add(new Directive.MergeResult<>(task.request, applied.result()));
+        }
       }
-    } else if (message instanceof CommandMessage.NotLeading<C, T> notLeading) {
-      pendingAt(from, notLeading.id())
-          .ifPresent(pending -> onNotLeading(pending, from, notLeading, now, view, todo));
-    } else {
-      throw new IllegalStateException("unexpected message: " + message);
+      case CommandMessage.NotLeading<C, T> notLeading ->
+          pendingAt(from, notLeading.id())
+              .ifPresent(pending -> onNotLeading(pending, from, notLeading, now, view, todo));
     }
     return todo;
   }

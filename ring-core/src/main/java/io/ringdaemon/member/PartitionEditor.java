@@ -84,23 +84,20 @@ final class PartitionEditor
   }
 
   private PartitionRingDesc changed(PartitionRingDesc ring, PartitionChange change) {
-    if (change instanceof PartitionChange.Edit edit) {
-      return edited(ring, edit);
-    } else if (change instanceof PartitionChange.Add add) {
-      return ring.partition(add.partition()).isPresent()
-          ? ring
-          : ring.with(newPartition(ring, add.partition(), world));
-    } else if (change instanceof PartitionChange.Remove remove) {
-      return removed(ring, remove.partition());
-    } else if (change instanceof PartitionChange.AddOwner add) {
-      partition(ring, add.partition());
-      checkMayOwn(ring, add);
-      return ring.with(OwnerDesc.of(add.owner(), add.partition(), dateFor(ring, add.owner())));
-    } else if (change instanceof PartitionChange.RemoveOwner remove) {
-      return withoutOwner(ring, remove.owner());
-    } else {
-      throw new IllegalStateException("no such change: " + change);
-    }
+    return switch (change) {
+      case PartitionChange.Edit edit -> edited(ring, edit);
+      case PartitionChange.Add add ->
+          ring.partition(add.partition()).isPresent()
+              ? ring
+              : ring.with(newPartition(ring, add.partition(), world));
+      case PartitionChange.Remove remove -> removed(ring, remove.partition());
+      case PartitionChange.AddOwner add -> {
+        partition(ring, add.partition());
+        checkMayOwn(ring, add);
+        yield ring.with(OwnerDesc.of(add.owner(), add.partition(), dateFor(ring, add.owner())));
+      }
+      case PartitionChange.RemoveOwner remove -> withoutOwner(ring, remove.owner());
+    };
   }
 
   /** A new partition, dated after a deleted one with the same number. */

@@ -73,22 +73,18 @@ final class RingEditor implements CommandForwarder.Executor<Change, Effect> {
 
   @Override
   public CompletionStage<Result<Effect>> execute(Request<Change> request) {
-    CompletionStage<Result<Effect>> done;
-    if (request.command() instanceof Change.Forget forget) {
-      done = forget(request, forget::ids, forget.allOrNothing());
-    } else if (request.command() instanceof Change.ForgetUnhealthy all) {
-      Optional<String> doubt = aliveInStore().or(() -> doubt(all.force()));
-      done =
-          doubt.isPresent()
-              ? refusal(doubt.get())
-              : forget(request, () -> unhealthy(all.force()), false);
-    } else if (request.command() instanceof Change.SetReadOnly set) {
-      done = readOnly(request, set.instanceId(), set.on());
-    } else if (request.command() instanceof Change.Resign resign) {
-      done = resign(resign);
-    } else {
-      throw new IllegalStateException("no such change: " + request.command());
-    }
+    CompletionStage<Result<Effect>> done =
+        switch (request.command()) {
+          case Change.Forget forget -> forget(request, forget::ids, forget.allOrNothing());
+          case Change.ForgetUnhealthy all -> {
+            Optional<String> doubt = aliveInStore().or(() -> doubt(all.force()));
+            yield doubt.isPresent()
+                ? refusal(doubt.get())
+                : forget(request, () -> unhealthy(all.force()), false);
+          }
+          case Change.SetReadOnly set -> readOnly(request, set.instanceId(), set.on());
+          case Change.Resign resign -> resign(resign);
+        };
     return done.thenApply(result -> addToJournal(request, result))
         .exceptionallyCompose(this::refused);
   }
@@ -107,12 +103,12 @@ final class RingEditor implements CommandForwarder.Executor<Change, Effect> {
   /** Only a node itself can change its own entry, or resign. */
   @Override
   public Optional<Instance> writer(Change change, long epoch) {
-    if (change instanceof Change.SetReadOnly set) {
-      return watcher.ring().instance(set.instanceId());
-    }
-    return change instanceof Change.Resign resign && resign.epoch() >= epoch
-        ? watcher.ring().instance(resign.leaderId())
-        : Optional.empty();
+    return switch (change) {
+      case Change.SetReadOnly set -> watcher.ring().instance(set.instanceId());
+      case Change.Resign resign when resign.epoch() >= epoch ->
+          watcher.ring().instance(resign.leaderId());
+      case Change.Resign _, Change.Forget _, Change.ForgetUnhealthy _ -> Optional.empty();
+    };
   }
 
   private List<String> unhealthy(boolean force) {
@@ -316,15 +312,13 @@ final class RingEditor implements CommandForwarder.Executor<Change, Effect> {
   /** Records who requested the change, which the ring itself doesn't show. */
   private void addEvents(Request<Change> request, Effect effect) {
     String by = " by " + request.actor();
-    if (request.command() instanceof Change.SetReadOnly set) {
-      addEvent(
-          "read-only",
-          set.instanceId(),
-          (set.on() ? "was made read-only" : "was made writable") + by);
-    } else if (request.command() instanceof Change.Resign resign) {
-      addEvent("resign", resign.leaderId(), "was asked to step down" + by);
-    } else {
-      effect.forgotten().forEach(id -> addEvent("forgotten", id, "was forgotten" + by));
+    switch (request.command()) {
+      case Change.SetReadOnly(var id, var on) ->
+          addEvent("read-only", id, (on ? "was made read-only" : "was made writable") + by);
+      case Change.Resign resign ->
+          addEvent("resign", resign.leaderId(), "was asked to step down" + by);
+      case Change.Forget _, Change.ForgetUnhealthy _ ->
+          effect.forgotten().forEach(id -> addEvent("forgotten", id, "was forgotten" + by));
     }
   }
 

@@ -40,12 +40,9 @@ public final class PartitionRingCodec implements Codec<PartitionRingDesc> {
     io.ringdaemon.proto.PartitionRingDesc.Builder proto =
         io.ringdaemon.proto.PartitionRingDesc.newBuilder();
     for (PartitionEntry entry : ring.entries()) {
-      if (entry instanceof PartitionDesc partition) {
-        proto.putPartitions(partition.number(), toProto(partition));
-      } else if (entry instanceof OwnerDesc owner) {
-        proto.putOwners(owner.owner(), toProto(owner));
-      } else {
-        throw new IllegalStateException("no such entry: " + entry);
+      switch (entry) {
+        case PartitionDesc partition -> proto.putPartitions(partition.number(), toProto(partition));
+        case OwnerDesc owner -> proto.putOwners(owner.owner(), toProto(owner));
       }
     }
     return CanonicalProtobuf.encode(proto.build());
@@ -79,7 +76,10 @@ public final class PartitionRingCodec implements Codec<PartitionRingDesc> {
   /** The bytes by which entries are hashed and compared. */
   static byte[] canonical(PartitionEntry entry) {
     Message proto =
-        entry instanceof PartitionDesc partition ? toProto(partition) : toProto((OwnerDesc) entry);
+        switch (entry) {
+          case PartitionDesc partition -> toProto(partition);
+          case OwnerDesc owner -> toProto(owner);
+        };
     return CanonicalProtobuf.encode(proto);
   }
 

@@ -108,9 +108,11 @@ public sealed interface LockCommand extends Command {
 
   /** Whether it changes sessions or keys. A renewal only restarts a timer. */
   default boolean writes() {
-    return this instanceof Transaction transaction
-        ? !transaction.operations.stream().allMatch(it -> it.verb().reads())
-        : this instanceof CreateSession || this instanceof DestroySession;
+    return switch (this) {
+      case Transaction(_, var operations) -> !operations.stream().allMatch(it -> it.verb().reads());
+      case CreateSession _, DestroySession _ -> true;
+      case RenewSession _, ReadSessions _ -> false;
+    };
   }
 
   @Override

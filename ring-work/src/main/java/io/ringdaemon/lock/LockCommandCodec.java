@@ -20,20 +20,18 @@ public final class LockCommandCodec extends CommandCodec<LockCommand, LockResult
   @Override
   protected void encode(LockCommand command, ChangeRequest.Builder into) {
     io.ringdaemon.proto.LockCommand.Builder proto = into.getLockBuilder();
-    if (command instanceof LockCommand.CreateSession create) {
-      LockEntry entry = new LockEntry(LockEntry.session(create.id()), 0, create.session());
-      proto.setCreate(LockTableCodec.toProto(entry));
-    } else if (command instanceof LockCommand.RenewSession renew) {
-      proto.setRenew(renew.id());
-    } else if (command instanceof LockCommand.ReadSessions read) {
-      proto.setReadSessions(read.prefix());
-    } else if (command instanceof LockCommand.DestroySession destroy) {
-      proto.setDestroy(destroy.id());
-    } else if (command instanceof LockCommand.Transaction transaction) {
-      LockTransaction.Builder operations = proto.getTransactionBuilder().setId(transaction.id());
-      transaction.operations().forEach(item -> operations.addOperations(toProto(item)));
-    } else {
-      throw new IllegalStateException("no such command: " + command);
+    switch (command) {
+      case LockCommand.CreateSession create -> {
+        LockEntry entry = new LockEntry(LockEntry.session(create.id()), 0, create.session());
+        proto.setCreate(LockTableCodec.toProto(entry));
+      }
+      case LockCommand.RenewSession renew -> proto.setRenew(renew.id());
+      case LockCommand.ReadSessions read -> proto.setReadSessions(read.prefix());
+      case LockCommand.DestroySession destroy -> proto.setDestroy(destroy.id());
+      case LockCommand.Transaction transaction -> {
+        LockTransaction.Builder operations = proto.getTransactionBuilder().setId(transaction.id());
+        transaction.operations().forEach(item -> operations.addOperations(toProto(item)));
+      }
     }
   }
 

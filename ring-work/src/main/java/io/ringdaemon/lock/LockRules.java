@@ -137,24 +137,27 @@ public final class LockRules {
   public Outcome apply(LockTable table, LockCommand command, long index, long now) {
     Edit edit = new Edit(table, index, now);
     LockResult result;
-    if (command instanceof LockCommand.CreateSession create) {
-      LockEntry made =
-          edit.put(LockEntry.session(create.id()), create.session().created(index, now));
-      result = new LockResult(List.of(), List.of(made), edit.changes());
-    } else if (command instanceof LockCommand.RenewSession renew) {
-      return new Outcome(table, renewed(table, renew.id()));
-    } else if (command instanceof LockCommand.ReadSessions read) {
-      result =
-          new LockResult(
-              List.of(), List.of(), LockTable.of(table.range(LockEntry.session(read.prefix()))));
-      return new Outcome(table, fitsMessage(result) ? result : TOO_LARGE);
-    } else if (command instanceof LockCommand.DestroySession destroy) {
-      end(edit, Set.of(destroy.id()));
-      result = new LockResult(List.of(), List.of(), edit.changes());
-    } else if (command instanceof LockCommand.Transaction transaction) {
-      result = transaction(edit, transaction.operations());
-    } else {
-      throw new IllegalStateException("no such command: " + command);
+    switch (command) {
+      case LockCommand.CreateSession create -> {
+        LockEntry made =
+            edit.put(LockEntry.session(create.id()), create.session().created(index, now));
+        result = new LockResult(List.of(), List.of(made), edit.changes());
+      }
+      case LockCommand.RenewSession renew -> {
+        return new Outcome(table, renewed(table, renew.id()));
+      }
+      case LockCommand.ReadSessions read -> {
+        result =
+            new LockResult(
+                List.of(), List.of(), LockTable.of(table.range(LockEntry.session(read.prefix()))));
+        return new Outcome(table, fitsMessage(result) ? result : TOO_LARGE);
+      }
+      case LockCommand.DestroySession destroy -> {
+        end(edit, Set.of(destroy.id()));
+        result = new LockResult(List.of(), List.of(), edit.changes());
+      }
+      case LockCommand.Transaction transaction ->
+          result = transaction(edit, transaction.operations());
     }
     if (!result.done()) {
       return new Outcome(table, result);
@@ -246,10 +249,11 @@ public final class LockRules {
   }
 
   static long delayedUntil(LockEntry.Content content) {
-    if (content instanceof LockedKey key) {
-      return key.delayedUntil();
-    }
-    return content instanceof LockEntry.Removed removed ? removed.delayedUntil() : 0;
+    return switch (content) {
+      case LockedKey key -> key.delayedUntil();
+      case LockEntry.Removed removed -> removed.delayedUntil();
+      case Session _ -> 0;
+    };
   }
 
   /**

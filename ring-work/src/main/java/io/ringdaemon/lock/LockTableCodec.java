@@ -64,21 +64,19 @@ public final class LockTableCodec implements Codec<LockTable> {
   static io.ringdaemon.proto.LockEntry toProto(LockEntry entry) {
     io.ringdaemon.proto.LockEntry.Builder proto =
         io.ringdaemon.proto.LockEntry.newBuilder().setId(entry.id()).setIndex(entry.index());
-    if (entry.content() instanceof Session session) {
-      proto.setSession(toProto(session));
-    } else if (entry.content() instanceof LockedKey key) {
-      proto.setKey(
-          LockKey.newBuilder()
-              .setValue(key.value())
-              .setFlags(key.flags())
-              .setSession(key.session())
-              .setLockIndex(key.lockIndex())
-              .setCreateIndex(key.createIndex())
-              .setDelayedUntil(key.delayedUntil()));
-    } else if (entry.content() instanceof LockEntry.Removed removed) {
-      proto.setRemoval(LockRemoval.newBuilder().setDelayedUntil(removed.delayedUntil()));
-    } else {
-      throw new IllegalStateException("no such content: " + entry);
+    switch (entry.content()) {
+      case Session session -> proto.setSession(toProto(session));
+      case LockedKey key ->
+          proto.setKey(
+              LockKey.newBuilder()
+                  .setValue(key.value())
+                  .setFlags(key.flags())
+                  .setSession(key.session())
+                  .setLockIndex(key.lockIndex())
+                  .setCreateIndex(key.createIndex())
+                  .setDelayedUntil(key.delayedUntil()));
+      case LockEntry.Removed removed ->
+          proto.setRemoval(LockRemoval.newBuilder().setDelayedUntil(removed.delayedUntil()));
     }
     return proto.build();
   }

@@ -284,40 +284,26 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   private void execute(List<Directive> todo) {
     for (Directive directive : todo) {
       owner.wake();
-      if (directive instanceof Directive.Send send) {
-        send(send.to(), send.message().toBuilder());
-      } else if (directive instanceof Directive.SendPiece send) {
-        sendPiece(send);
-      } else if (directive instanceof Directive.Found found) {
-        onFounded(found.epoch());
-      } else if (directive instanceof Directive.EndTerm) {
-        endTerm();
-      } else if (directive instanceof Directive.Settle) {
-        settle();
-      } else if (directive instanceof Directive.Save save) {
-        batches.sent().ifPresent(batch -> save(batch, save.batch()));
-      } else if (directive instanceof Directive.Commit commit) {
-        batches.sent().ifPresent(batch -> commit(batch, commit.receivers()));
-      } else if (directive instanceof Directive.AnswerPrepare answer) {
-        answerPrepare(answer.leader(), answer.prepare());
-      } else if (directive instanceof Directive.Store changes) {
-        store(changes.leader(), changes.replicate());
-      } else if (directive instanceof Directive.Merge merge) {
-        merge(merge.from(), merge.answer());
-      } else if (directive instanceof Directive.SendSnapshot snapshot) {
-        sendSnapshot(snapshot);
-      } else if (directive instanceof Directive.Restore restore) {
-        restore(restore.leader(), restore.part());
-      } else if (directive instanceof Directive.SaveSnapshot snapshot) {
-        saveSnapshot(snapshot.id());
-      } else if (directive instanceof Directive.Confirm confirm) {
-        saved
-            .flush(key.codec().empty())
-            .thenRun(() -> send(confirm.leader(), confirm.message().toBuilder()));
-      } else if (directive instanceof Directive.Complete) {
-        saved.onComplete();
-      } else {
-        throw new IllegalStateException("unexpected directive: " + directive);
+      switch (directive) {
+        case Directive.Send send -> send(send.to(), send.message().toBuilder());
+        case Directive.SendPiece send -> sendPiece(send);
+        case Directive.Found found -> onFounded(found.epoch());
+        case Directive.EndTerm _ -> endTerm();
+        case Directive.Settle _ -> settle();
+        case Directive.Save save -> batches.sent().ifPresent(batch -> save(batch, save.batch()));
+        case Directive.Commit commit ->
+            batches.sent().ifPresent(batch -> commit(batch, commit.receivers()));
+        case Directive.AnswerPrepare answer -> answerPrepare(answer.leader(), answer.prepare());
+        case Directive.Store changes -> store(changes.leader(), changes.replicate());
+        case Directive.Merge merge -> merge(merge.from(), merge.answer());
+        case Directive.SendSnapshot snapshot -> sendSnapshot(snapshot);
+        case Directive.Restore restore -> restore(restore.leader(), restore.part());
+        case Directive.SaveSnapshot snapshot -> saveSnapshot(snapshot.id());
+        case Directive.Confirm confirm ->
+            saved
+                .flush(key.codec().empty())
+                .thenRun(() -> send(confirm.leader(), confirm.message().toBuilder()));
+        case Directive.Complete _ -> saved.onComplete();
       }
     }
   }

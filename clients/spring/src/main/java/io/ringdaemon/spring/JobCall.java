@@ -129,12 +129,16 @@ final class JobCall {
     Decision decided = decision.join();
     Optional<Throwable> failure = Optional.empty();
     Outcome outcome = Outcome.REFUSED;
-    if (decided instanceof Granted granted) {
-      failure = run(granted.epoch());
-      outcome = failure.isEmpty() ? Outcome.SUCCEEDED : Outcome.FAILED;
-    } else if (decided instanceof Undecided undecided) {
-      failure = Optional.of(undecided.cause());
-      outcome = Outcome.UNDECIDED;
+    switch (decided) {
+      case Granted granted -> {
+        failure = run(granted.epoch());
+        outcome = failure.isEmpty() ? Outcome.SUCCEEDED : Outcome.FAILED;
+      }
+      case Undecided undecided -> {
+        failure = Optional.of(undecided.cause());
+        outcome = Outcome.UNDECIDED;
+      }
+      case Refused _ -> {}
     }
     ended.complete(failure);
     if (decided instanceof Granted) {

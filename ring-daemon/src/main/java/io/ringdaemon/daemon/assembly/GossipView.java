@@ -123,19 +123,15 @@ final class GossipView {
   }
 
   private static List<String> keys(Message message) {
-    if (message instanceof Message.Updates updates) {
-      return updates.all().map(update -> update.key().name()).distinct().toList();
-    }
-    if (message instanceof Message.Summary summary) {
-      return summary.keys().stream().map(Message.KeySum::key).toList();
-    }
-    if (message instanceof Message.EntryRequest request) {
-      return List.of(request.key());
-    }
-    if (message instanceof Message.Buckets buckets) {
-      return List.of(buckets.key());
-    }
-    return message instanceof Message.Stamps stamps ? List.of(stamps.key()) : List.of();
+    return switch (message) {
+      case Message.Updates updates ->
+          updates.all().map(update -> update.key().name()).distinct().toList();
+      case Message.Summary summary -> summary.keys().stream().map(Message.KeySum::key).toList();
+      case Message.EntryRequest request -> List.of(request.key());
+      case Message.Buckets buckets -> List.of(buckets.key());
+      case Message.Stamps stamps -> List.of(stamps.key());
+      case Message.Root _, Message.Direct _ -> List.of();
+    };
   }
 
   private static String text(Entry entry) {
@@ -150,22 +146,24 @@ final class GossipView {
   }
 
   private static String text(Message message) {
-    if (message instanceof Message.Updates updates) {
-      StringBuilder text = new StringBuilder();
-      for (Update<?> update : updates.all().toList()) {
-        text.append("%s (generation %d)%n".formatted(update.key(), update.generation()));
-        text.append("  %s%n".formatted(update.value()));
+    return switch (message) {
+      case Message.Updates updates -> {
+        StringBuilder text = new StringBuilder();
+        for (Update<?> update : updates.all().toList()) {
+          text.append("%s (generation %d)%n".formatted(update.key(), update.generation()));
+          text.append("  %s%n".formatted(update.value()));
+        }
+        updates.beacons().forEach(beacon -> text.append("%s%n".formatted(beacon)));
+        yield text.toString();
       }
-      updates.beacons().forEach(beacon -> text.append("%s%n".formatted(beacon)));
-      return text.toString();
-    }
-    if (message instanceof Message.Buckets buckets) {
-      return "%s (generation %d) %s"
-          .formatted(buckets.key(), buckets.generation(), Arrays.toString(buckets.hashes()));
-    }
-    return message instanceof Message.Direct direct
-        ? "topic %s, a body of %d bytes".formatted(direct.topic(), direct.body().length)
-        : message.toString();
+      case Message.Buckets buckets ->
+          "%s (generation %d) %s"
+              .formatted(buckets.key(), buckets.generation(), Arrays.toString(buckets.hashes()));
+      case Message.Direct(var topic, var body) ->
+          "topic %s, a body of %d bytes".formatted(topic, body.length);
+      case Message.EntryRequest _, Message.Root _, Message.Summary _, Message.Stamps _ ->
+          message.toString();
+    };
   }
 
   /** On the loop. */

@@ -152,22 +152,25 @@ final class JobHooks {
     }
     Deliveries.Step step = deliveries.next(jobs, millis()).orElse(null);
     CompletionStage<Boolean> achieved = CompletableFuture.completedStage(false);
-    if (step instanceof Deliveries.Step.Attempt attempt) {
-      achieved =
-          hooks
-              .attempt(JobEvents.described(attempt.job(), attempt.event()), attempt.hook())
-              .thenApplyAsync(failure -> onAttempt(attempt, failure), world.loop());
-      if (attempt.mayOverlap()) {
-        deliveries.onOverlapping(attempt);
-        return CompletableFuture.completedStage(true);
+    switch (step) {
+      case Deliveries.Step.Attempt attempt -> {
+        achieved =
+            hooks
+                .attempt(JobEvents.described(attempt.job(), attempt.event()), attempt.hook())
+                .thenApplyAsync(failure -> onAttempt(attempt, failure), world.loop());
+        if (attempt.mayOverlap()) {
+          deliveries.onOverlapping(attempt);
+          return CompletableFuture.completedStage(true);
+        }
       }
-    } else if (step instanceof Deliveries.Step.Store store) {
-      achieved =
-          submit(
-              store.job(),
-              JobRequest.newBuilder()
-                  .setVerb(JobRequest.Verb.DELIVERED)
-                  .setDelivery(store.progress()));
+      case Deliveries.Step.Store store ->
+          achieved =
+              submit(
+                  store.job(),
+                  JobRequest.newBuilder()
+                      .setVerb(JobRequest.Verb.DELIVERED)
+                      .setDelivery(store.progress()));
+      case null -> {}
     }
     running = achieved;
     return achieved;

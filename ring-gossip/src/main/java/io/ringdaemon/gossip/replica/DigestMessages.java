@@ -125,14 +125,12 @@ final class DigestMessages {
 
   /** The approximate size on the wire. */
   static long bytes(Message message) {
-    if (message instanceof Stamps stamps) {
-      return 60 + STAMP_BYTES * (long) stamps.stamps().size();
-    }
-    if (message instanceof Buckets buckets) {
-      return 60 + 8L * buckets.hashes().length;
-    }
-    return message instanceof Summary summary
-        ? 60 + 60L * summary.keys().size() + STAMP_BYTES * (long) summary.gone().size()
-        : 60;
+    return switch (message) {
+      case Stamps stamps -> 60 + STAMP_BYTES * (long) stamps.stamps().size();
+      case Buckets buckets -> 60 + 8L * buckets.hashes().length;
+      case Summary summary ->
+          60 + 60L * summary.keys().size() + STAMP_BYTES * (long) summary.gone().size();
+      case Message.Root _, Message.Updates _, Message.EntryRequest _, Message.Direct _ -> 60;
+    };
   }
 }

@@ -201,25 +201,22 @@ public final class Replica {
   /** Handles a message from a peer. */
   public List<Directive> onMessage(NodeLife from, Message message, EventTime at) {
     List<Directive> todo = new ArrayList<>();
-    if (message instanceof Updates updates) {
-      updates.updates().forEach(update -> merge(from, update, at, todo));
-      updates.abridged().forEach(update -> mergeAbridged(from, update, at, todo));
-      updates.beacons().forEach(beacon -> onBeacon(from, beacon, at.nanos(), todo));
-    } else if (message instanceof EntryRequest request) {
-      slots
-          .named(request.key())
-          .ifPresent(
-              slot -> todo.addAll(antiEntropy.entries(from, slot, request.ids(), at.nanos())));
-    } else if (message instanceof Root root) {
-      todo.addAll(antiEntropy.onRoot(from, root, at));
-    } else if (message instanceof Summary summary) {
-      todo.addAll(antiEntropy.onSummary(from, summary, at));
-    } else if (message instanceof Buckets buckets) {
-      todo.addAll(antiEntropy.onBuckets(from, buckets, at.nanos()));
-    } else if (message instanceof Stamps stamps) {
-      todo.addAll(antiEntropy.onStamps(from, stamps, at));
-    } else {
-      throw new IllegalStateException("unexpected message: " + message);
+    switch (message) {
+      case Updates updates -> {
+        updates.updates().forEach(update -> merge(from, update, at, todo));
+        updates.abridged().forEach(update -> mergeAbridged(from, update, at, todo));
+        updates.beacons().forEach(beacon -> onBeacon(from, beacon, at.nanos(), todo));
+      }
+      case EntryRequest request ->
+          slots
+              .named(request.key())
+              .ifPresent(
+                  slot -> todo.addAll(antiEntropy.entries(from, slot, request.ids(), at.nanos())));
+      case Root root -> todo.addAll(antiEntropy.onRoot(from, root, at));
+      case Summary summary -> todo.addAll(antiEntropy.onSummary(from, summary, at));
+      case Buckets buckets -> todo.addAll(antiEntropy.onBuckets(from, buckets, at.nanos()));
+      case Stamps stamps -> todo.addAll(antiEntropy.onStamps(from, stamps, at));
+      case Message.Direct _ -> throw new IllegalStateException("unexpected message: " + message);
     }
     return todo;
   }

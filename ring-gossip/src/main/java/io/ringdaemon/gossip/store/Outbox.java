@@ -132,12 +132,12 @@ final class Outbox {
    * peer ask for them again.
    */
   private static boolean mayOvertake(Message message) {
-    if (message instanceof Message.Direct direct) {
-      return direct.topic().startsWith(COMMANDS);
-    }
-    return message instanceof Message.Summary summary
-        ? !summary.answer()
-        : !(message instanceof Message.Stamps || message instanceof Message.Buckets);
+    return switch (message) {
+      case Message.Direct direct -> direct.topic().startsWith(COMMANDS);
+      case Message.Summary summary -> !summary.answer();
+      case Message.Stamps _, Message.Buckets _ -> false;
+      case Message.Updates _, Message.EntryRequest _, Message.Root _ -> true;
+    };
   }
 
   private static Fingerprint fingerprint(NodeLife to, String topic, byte[] content) {

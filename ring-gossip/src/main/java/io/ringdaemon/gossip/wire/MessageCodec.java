@@ -87,30 +87,25 @@ public final class MessageCodec {
 
   private GossipMessage.Builder withTime(Message message, Instant now) {
     GossipMessage.Builder proto = GossipMessage.newBuilder().setClock(now.getEpochSecond());
-    if (message instanceof Updates updates) {
-      proto
-          .getUpdatesBuilder()
-          .addAllPairs(updates.updates().stream().map(update -> pair(update, now)).toList())
-          .addAllAbridged(updates.abridged().stream().map(update -> pair(update, now)).toList())
-          .addAllBeacons(updates.beacons().stream().map(MessageCodec::beacon).toList())
-          .addAllRestarts(updates.restarts().stream().map(MessageCodec::restart).toList());
-    } else if (message instanceof EntryRequest request) {
-      proto.getEntryRequestBuilder().setKey(request.key()).addAllIds(request.ids());
-    } else if (message instanceof Root root) {
-      proto.getRootBuilder().setHash(root.hash());
-    } else if (message instanceof Summary summary) {
-      proto.setSummary(DigestCodec.encode(summary));
-    } else if (message instanceof Buckets buckets) {
-      proto.setBuckets(DigestCodec.encode(buckets));
-    } else if (message instanceof Stamps stamps) {
-      proto.setStamps(DigestCodec.encode(stamps));
-    } else if (message instanceof Direct direct) {
-      proto
-          .getDirectBuilder()
-          .setTopic(direct.topic())
-          .setBody(UnsafeByteOperations.unsafeWrap(direct.body()));
-    } else {
-      throw new IllegalStateException("no such message: " + message);
+    switch (message) {
+      case Updates updates ->
+          proto
+              .getUpdatesBuilder()
+              .addAllPairs(updates.updates().stream().map(update -> pair(update, now)).toList())
+              .addAllAbridged(updates.abridged().stream().map(update -> pair(update, now)).toList())
+              .addAllBeacons(updates.beacons().stream().map(MessageCodec::beacon).toList())
+              .addAllRestarts(updates.restarts().stream().map(MessageCodec::restart).toList());
+      case EntryRequest request ->
+          proto.getEntryRequestBuilder().setKey(request.key()).addAllIds(request.ids());
+      case Root root -> proto.getRootBuilder().setHash(root.hash());
+      case Summary summary -> proto.setSummary(DigestCodec.encode(summary));
+      case Buckets buckets -> proto.setBuckets(DigestCodec.encode(buckets));
+      case Stamps stamps -> proto.setStamps(DigestCodec.encode(stamps));
+      case Direct direct ->
+          proto
+              .getDirectBuilder()
+              .setTopic(direct.topic())
+              .setBody(UnsafeByteOperations.unsafeWrap(direct.body()));
     }
     return proto;
   }

@@ -211,25 +211,19 @@ public final class MemberlistEngine implements MeshEngine {
   /** Does what the protocol wants, and plans its next step. */
   private void follow(List<Directive> directives) {
     for (Directive directive : directives) {
-      if (directive instanceof Directive.Send send) {
-        send(send);
-      } else if (directive instanceof Directive.Synchronize synchronize) {
-        synchronize
-            .with()
-            .address()
-            .ifPresent(address -> exchange(address, false, Wire.Delivery.IGNORED));
-      } else if (directive instanceof Directive.Pinged ping) {
-        ping.to().address().ifPresent(to -> roundTrips.onPing(ping.sequence(), to.toString()));
-      } else if (directive instanceof Directive.PingOnStream ping) {
-        pingOnStream(ping);
-      } else if (directive instanceof Directive.Changed changed) {
-        onChanged(changed.node(), changed.state());
-      } else if (directive instanceof Directive.NameConflict conflict) {
-        onNameConflict(conflict);
-      } else if (directive instanceof Directive.Refuted) {
-        mesh.onSuspected();
-      } else {
-        throw new IllegalStateException("unknown directive: " + directive);
+      switch (directive) {
+        case Directive.Send send -> send(send);
+        case Directive.Synchronize synchronize ->
+            synchronize
+                .with()
+                .address()
+                .ifPresent(address -> exchange(address, false, Wire.Delivery.IGNORED));
+        case Directive.Pinged ping ->
+            ping.to().address().ifPresent(to -> roundTrips.onPing(ping.sequence(), to.toString()));
+        case Directive.PingOnStream ping -> pingOnStream(ping);
+        case Directive.Changed changed -> onChanged(changed.node(), changed.state());
+        case Directive.NameConflict conflict -> onNameConflict(conflict);
+        case Directive.Refuted _ -> mesh.onSuspected();
       }
     }
     next.cancel();
@@ -286,9 +280,7 @@ public final class MemberlistEngine implements MeshEngine {
                 new NettyTransport.ReplyHandler() {
                   @Override
                   public void answered(StreamMessage answer) {
-                    if (answer instanceof Single one
-                        && one.message() instanceof Ack ack
-                        && ack.sequence() == sequence) {
+                    if (answer instanceof Single(Ack ack) && ack.sequence() == sequence) {
                       onLoop(() -> swim().answeredOnStream(sequence));
                     }
                   }
@@ -706,15 +698,16 @@ public final class MemberlistEngine implements MeshEngine {
     }
 
     private Optional<StreamMessage> answer(StreamMessage message, String host) {
-      if (message instanceof Single one && one.message() instanceof Ping ping) {
-        return swim().isSelf(ping.node())
-            ? Optional.of(new Single(new Ack(ping.sequence(), ByteString.EMPTY)))
-            : Optional.empty();
-      } else if (message instanceof Single one && one.message() instanceof User user) {
-        onUser(user, () -> peerOn(host));
-      } else if (message instanceof OtherCluster other) {
-        metrics.dropped("label");
-        mesh.onRefused(host, "has " + labelText(other.label()) + "; this node's differs", true);
+      switch (message) {
+        case Single(Ping ping) when swim().isSelf(ping.node()) -> {
+          return Optional.of(new Single(new Ack(ping.sequence(), ByteString.EMPTY)));
+        }
+        case Single(User user) -> onUser(user, () -> peerOn(host));
+        case OtherCluster(var label) -> {
+          metrics.dropped("label");
+          mesh.onRefused(host, "has " + labelText(label) + "; this node's differs", true);
+        }
+        case Single _, PushPull _, Failure _ -> {}
       }
       return Optional.empty();
     }

@@ -35,39 +35,37 @@ final class MessageCodec {
   private MessageCodec() {}
 
   static byte[] encode(Message message) {
-    if (message instanceof Ping ping) {
-      return encode(ping);
-    } else if (message instanceof IndirectPing ping) {
-      return encode(ping);
-    } else if (message instanceof Ack ack) {
-      return new MsgPackWriter(MessageType.ACK)
-          .map(2)
-          .field("Payload", ack.payload())
-          .unsigned("SeqNo", ack.sequence())
-          .bytes();
-    } else if (message instanceof Nack nack) {
-      return new MsgPackWriter(MessageType.NACK).map(1).unsigned("SeqNo", nack.sequence()).bytes();
-    } else if (message instanceof Suspect suspect) {
-      return accusation(MessageType.SUSPECT, suspect.incarnation(), suspect.node(), suspect.from());
-    } else if (message instanceof Dead dead) {
-      return accusation(MessageType.DEAD, dead.incarnation(), dead.node(), dead.from());
-    } else if (message instanceof Alive alive) {
-      return new MsgPackWriter(MessageType.ALIVE)
-          .map(6)
-          .field("Addr", alive.endpoint().ip())
-          .unsigned("Incarnation", alive.incarnation())
-          .field("Meta", alive.meta())
-          .field("Node", alive.node())
-          .unsigned("Port", alive.endpoint().port())
-          .field("Vsn", alive.versions())
-          .bytes();
-    } else if (message instanceof User user) {
-      byte[] bytes = new byte[1 + user.content().size()];
-      bytes[0] = MessageType.USER.code();
-      user.content().copyTo(bytes, 1);
-      return bytes;
-    }
-    throw new IllegalArgumentException("unknown kind of message: " + message);
+    return switch (message) {
+      case Ping ping -> encode(ping);
+      case IndirectPing ping -> encode(ping);
+      case Ack ack ->
+          new MsgPackWriter(MessageType.ACK)
+              .map(2)
+              .field("Payload", ack.payload())
+              .unsigned("SeqNo", ack.sequence())
+              .bytes();
+      case Nack nack ->
+          new MsgPackWriter(MessageType.NACK).map(1).unsigned("SeqNo", nack.sequence()).bytes();
+      case Suspect suspect ->
+          accusation(MessageType.SUSPECT, suspect.incarnation(), suspect.node(), suspect.from());
+      case Dead dead -> accusation(MessageType.DEAD, dead.incarnation(), dead.node(), dead.from());
+      case Alive alive ->
+          new MsgPackWriter(MessageType.ALIVE)
+              .map(6)
+              .field("Addr", alive.endpoint().ip())
+              .unsigned("Incarnation", alive.incarnation())
+              .field("Meta", alive.meta())
+              .field("Node", alive.node())
+              .unsigned("Port", alive.endpoint().port())
+              .field("Vsn", alive.versions())
+              .bytes();
+      case User user -> {
+        byte[] bytes = new byte[1 + user.content().size()];
+        bytes[0] = MessageType.USER.code();
+        user.content().copyTo(bytes, 1);
+        yield bytes;
+      }
+    };
   }
 
   private static byte[] encode(Ping ping) {

@@ -55,31 +55,34 @@ final class StreamCodec {
   }
 
   private static byte[] encode(StreamMessage message) {
-    if (message instanceof PushPull state) {
-      ByteArrayOutputStream out = new ByteArrayOutputStream(64 + 128 * state.nodes().size());
-      out.writeBytes(
-          new MsgPackWriter(MessageType.PUSH_PULL)
-              .map(3)
-              .field("Join", state.join())
-              .signed("Nodes", state.nodes().size())
-              .signed("UserStateLen", state.userState().size())
-              .bytes());
-      state.nodes().forEach(node -> out.writeBytes(encode(node)));
-      out.writeBytes(state.userState().toByteArray());
-      return out.toByteArray();
-    } else if (message instanceof Single single && single.message() instanceof Message.User user) {
-      byte[] header =
-          new MsgPackWriter(MessageType.USER)
-              .map(1)
-              .signed("UserMsgLen", user.content().size())
-              .bytes();
-      return joined(header, user.content().toByteArray());
-    } else if (message instanceof Single single) {
-      return MessageCodec.encode(single.message());
-    } else if (message instanceof Failure failure) {
-      return new MsgPackWriter(MessageType.ERROR).map(1).field("Error", failure.text()).bytes();
-    }
-    throw new IllegalArgumentException("not sent on streams: " + message);
+    return switch (message) {
+      case PushPull state -> {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(64 + 128 * state.nodes().size());
+        out.writeBytes(
+            new MsgPackWriter(MessageType.PUSH_PULL)
+                .map(3)
+                .field("Join", state.join())
+                .signed("Nodes", state.nodes().size())
+                .signed("UserStateLen", state.userState().size())
+                .bytes());
+        state.nodes().forEach(node -> out.writeBytes(encode(node)));
+        out.writeBytes(state.userState().toByteArray());
+        yield out.toByteArray();
+      }
+      case Single(Message.User user) -> {
+        byte[] header =
+            new MsgPackWriter(MessageType.USER)
+                .map(1)
+                .signed("UserMsgLen", user.content().size())
+                .bytes();
+        yield joined(header, user.content().toByteArray());
+      }
+      case Single(var other) -> MessageCodec.encode(other);
+      case Failure failure ->
+          new MsgPackWriter(MessageType.ERROR).map(1).field("Error", failure.text()).bytes();
+      case StreamMessage.OtherCluster _ ->
+          throw new IllegalArgumentException("not sent on streams: " + message);
+    };
   }
 
   private static byte[] encode(KnownNode known) {

@@ -98,22 +98,16 @@ final class Swim {
   /** A message has arrived, from {@code from}, in a packet. */
   List<Directive> received(Message message, Endpoint from, long now) {
     noticePause(now);
-    if (message instanceof Ping ping) {
-      detector.onPing(ping, from);
-    } else if (message instanceof IndirectPing ping) {
-      detector.onIndirectPing(ping, from, now);
-    } else if (message instanceof Ack ack) {
-      detector.onAck(ack, now);
-    } else if (message instanceof Nack nack) {
-      detector.onNack(nack);
-    } else if (message instanceof Alive alive) {
-      members.alive(alive, now);
-    } else if (message instanceof Suspect suspect) {
-      members.suspect(suspect, now);
-    } else if (message instanceof Dead dead) {
-      members.dead(dead, now);
-    } else {
-      throw new IllegalArgumentException("not a message of SWIM: " + message);
+    switch (message) {
+      case Ping ping -> detector.onPing(ping, from);
+      case IndirectPing ping -> detector.onIndirectPing(ping, from, now);
+      case Ack ack -> detector.onAck(ack, now);
+      case Nack nack -> detector.onNack(nack);
+      case Alive alive -> members.alive(alive, now);
+      case Suspect suspect -> members.suspect(suspect, now);
+      case Dead dead -> members.dead(dead, now);
+      case Message.User _ ->
+          throw new IllegalArgumentException("not a message of SWIM: " + message);
     }
     return done(now);
   }
