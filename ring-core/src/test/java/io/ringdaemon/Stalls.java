@@ -53,7 +53,7 @@ public final class Stalls implements AutoCloseable {
    *     has to spare
    */
   public static void repeatIfStalled(Duration minStall, Attempt attempt) {
-    var unused =
+    var _ =
         callAgainIfStalled(
             minStall,
             () -> {

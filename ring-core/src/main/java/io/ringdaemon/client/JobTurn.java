@@ -234,7 +234,7 @@ final class JobTurn implements Once.Turn {
           Level.DEBUG, "can''t report the exit during {0}: {1}", name, Failures.message(failure));
     }
     try {
-      var unused = closed.await(MAX_EXIT_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = closed.await(MAX_EXIT_DELAY.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

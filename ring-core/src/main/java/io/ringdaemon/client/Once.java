@@ -77,7 +77,8 @@ public final class Once implements ConnectionOptions<Once> {
     this.every = every;
     this.turns =
         fake.orElse(request ->
-            new JobTurn(new DaemonTransport(finder.find().get(0)), Timing.REAL, request, timeout));
+            new JobTurn(
+                new DaemonTransport(finder.find().getFirst()), Timing.REAL, request, timeout));
   }
 
   /** {@link #run(Task)} with the default options. */

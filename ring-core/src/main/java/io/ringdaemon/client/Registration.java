@@ -151,12 +151,12 @@ public class Registration implements AutoCloseable {
   /** Registers at the first daemon. Views may also come from the others. */
   private static Link link(String ring, List<DaemonAddress> daemons, Timing timing) {
     return new Link(
-        new HttpRegistrationApi(ring, () -> new DaemonTransport(daemons.get(0))),
+        new HttpRegistrationApi(ring, () -> new DaemonTransport(daemons.getFirst())),
         () -> {
           ClientViews views = new ClientViews(ring, timing);
           return new RingClient(views, RingSubscription.start(daemons, views, MAX_STREAM_PAUSE));
         },
-        () -> new DaemonTransport(daemons.get(0)),
+        () -> new DaemonTransport(daemons.getFirst()),
         Duration.ofSeconds(1));
   }
 
@@ -403,7 +403,7 @@ public class Registration implements AutoCloseable {
             id() + " left ring " + views.name() + " without handing over its keys: " + whyLate());
       }
       // Requests that are still served afterwards are routed by the last view.
-      var unused =
+      var _ =
           views.await(
               () -> renewer.isLost() || !isShown(one -> one.state() != InstanceState.LEAVING),
               LAST_VIEW);

@@ -223,7 +223,7 @@ public final class RingClient implements AutoCloseable {
     int hash = view.tokenOf(key);
     long packed = view.ownersPacked(hash, Operation.LIVE);
     return packed == PackedOwners.NONE
-        ? view.owners(hash, Operation.LIVE).instances().get(0)
+        ? view.owners(hash, Operation.LIVE).instances().getFirst()
         : view.instances().get(PackedOwners.ordinal(packed, 0));
   }
 
@@ -384,9 +384,8 @@ public final class RingClient implements AutoCloseable {
         .execute(() -> {
           try {
             QuorumCall<T> call = QuorumCall.untilQuorum(world, owners, request, options);
-            var unusedAnswers =
-                call.result().whenComplete((answers, error) -> end(result, answers, error));
-            var unusedEnd =
+            var _ = call.result().whenComplete((answers, error) -> end(result, answers, error));
+            var _ =
                 result.whenComplete((answers, error) -> {
                   if (error instanceof CancellationException) {
                     call.cancel();

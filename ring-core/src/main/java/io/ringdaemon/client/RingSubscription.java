@@ -66,7 +66,7 @@ final class RingSubscription implements RingSource {
   public String request(String method, String path, Duration timeout) throws IOException {
     DaemonAddress current = followed;
     if (current == null || !isFirst(current)) {
-      throw new IOException(daemons.get(0) + " doesn't answer");
+      throw new IOException(daemons.getFirst() + " doesn't answer");
     }
     try (DaemonTransport once = new DaemonTransport(current)) {
       return once.call(method, this.path + path, "", timeout);
@@ -100,12 +100,12 @@ final class RingSubscription implements RingSource {
   }
 
   private boolean isFirst(DaemonAddress address) {
-    return address.equals(daemons.get(0));
+    return address.equals(daemons.getFirst());
   }
 
   /** Asks for the stream, because a daemon that is starting refuses only that. */
   private boolean firstAnswers() {
-    try (DaemonTransport once = new DaemonTransport(daemons.get(0))) {
+    try (DaemonTransport once = new DaemonTransport(daemons.getFirst())) {
       once.openStream(path + "?" + KNOWN_HASHES, CONNECT_TIMEOUT);
       return true;
     } catch (IOException unreachable) {

@@ -167,7 +167,8 @@ public final class Worker implements AutoCloseable {
       }
       this.kind = kind;
       this.pool = pool;
-      this.connector = () -> new PoolRoutes(kind, pool, new DaemonTransport(finder.find().get(0)));
+      this.connector =
+          () -> new PoolRoutes(kind, pool, new DaemonTransport(finder.find().getFirst()));
     }
 
     /**

@@ -326,7 +326,7 @@ final class WorkerLoop {
     }
     boolean mayAsk =
         underWay.isEmpty()
-            || (session.hasNews() && underWay.size() == 1 && underWay.get(0).waits());
+            || (session.hasNews() && underWay.size() == 1 && underWay.getFirst().waits());
     if (!mayAsk || refusal != null) {
       return WorkerSession.NEVER;
     }

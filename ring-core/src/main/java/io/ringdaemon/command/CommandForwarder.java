@@ -146,7 +146,7 @@ public final class CommandForwarder<C extends Command, T>
     CompletableFuture<Result<T>> answer = new CompletableFuture<>();
     waiting.put(request.id(), answer);
     commands.put(request.id(), request.command());
-    var unused = answer.whenComplete((result, failure) -> commands.remove(request.id()));
+    var _ = answer.whenComplete((result, failure) -> commands.remove(request.id()));
     execute(protocol.submit(request, world.nanoTime(), this));
     return answer;
   }
@@ -185,7 +185,7 @@ public final class CommandForwarder<C extends Command, T>
 
     C command = ask.request().command();
     long givesUpAt = world.nanoTime() + CommandProtocol.CLIENT_TIMEOUT.toNanos();
-    var unused =
+    var _ =
         work.call(
                 new Ticket(Lane.valueOf(command.lane()), command.holder(), bytes, command.isEnd()),
                 () -> world.nanoTime() - givesUpAt > 0,
@@ -245,19 +245,19 @@ public final class CommandForwarder<C extends Command, T>
       case Directive.Execute<C, T> execute -> execute(execute.request());
       case Directive.ApplyForLeader<C, T> apply -> {
         Request<C> request = apply.request();
-        var unused =
+        var _ =
             result(request)
                 .thenAccept(
                     done -> execute(protocol.onAppliedForLeader(request, done, world.nanoTime())));
       }
       case Directive.MergeResult<C, T> merge -> {
-        var unused =
+        var _ =
             executor
                 .mergeResult(merge.request(), merge.result())
                 .whenComplete((done, failure) -> executed(merge.request().id(), merge.result()));
       }
       case Directive.MergeAndAnswer<C, T> forwarded -> {
-        var unused =
+        var _ =
             executor
                 .mergeResult(forwarded.request(), forwarded.result())
                 .whenComplete(
@@ -285,7 +285,7 @@ public final class CommandForwarder<C extends Command, T>
   }
 
   private void execute(Request<C> request) {
-    var unused = result(request).thenAccept(done -> executed(request.id(), done));
+    var _ = result(request).thenAccept(done -> executed(request.id(), done));
   }
 
   /** Never fails: an error of the store becomes a refusal, unless it may have been written. */

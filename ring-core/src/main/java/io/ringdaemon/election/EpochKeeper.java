@@ -113,7 +113,7 @@ final class EpochKeeper {
     if (loaded && epoch > known() && !tooHigh(epoch)) {
       known = epoch;
       if (epoch > saved || tooHigh(saved)) {
-        var unused = save(epoch, TIMEOUT);
+        var _ = save(epoch, TIMEOUT);
       }
     }
   }

@@ -244,7 +244,7 @@ public final class ApplicationRing {
 
   /** Writes an entry or a tombstone, dated so that it replaces the one that is known here. */
   public void write(InstanceDesc entry) {
-    var unused = // gossip accepts every change of this node
+    var _ = // gossip accepts every change of this node
         store.cas(
             key,
             value ->
@@ -262,7 +262,7 @@ public final class ApplicationRing {
   /** See {@link LeaderCommands#submit}. */
   public CompletionStage<Result<Effect>> change(
       Change change, String id, List<String> baseVersions, String actor) {
-    var unused = endPause(); // the change and its result need the latest view
+    var _ = endPause(); // the change and its result need the latest view
     return follower.changes.submit(change, id, baseVersions, actor);
   }
 
@@ -282,7 +282,7 @@ public final class ApplicationRing {
 
   /** Stops following, and tells the listeners a last time. */
   public void stop() {
-    var unused = endPause();
+    var _ = endPause();
     stopped = true;
     watch.cancel();
     follower.watcher.stop();

@@ -154,7 +154,7 @@ final class PartitionEditor
     if (!owners.isEmpty()) {
       throw new ConditionalChange.RefusedException(
           "partition %d still has the owner %s: stop or remove its owners first"
-              .formatted(number, owners.get(0)));
+              .formatted(number, owners.getFirst()));
     }
     return ring.without(partition.id());
   }

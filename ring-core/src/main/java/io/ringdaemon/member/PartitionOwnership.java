@@ -139,7 +139,7 @@ final class PartitionOwnership {
     PartitionRingDesc known = store.get(key);
     updateUnknown(known, ring);
     if (registered && !maintained(known).equals(known)) {
-      var unused = store.cas(key, this::maintained).exceptionally(failure -> known);
+      var _ = store.cas(key, this::maintained).exceptionally(failure -> known);
     }
   }
 

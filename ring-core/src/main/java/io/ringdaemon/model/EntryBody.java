@@ -142,7 +142,7 @@ final class EntryBody {
 
   /** How many canonical bytes {@link #hash} is made of. */
   int size() {
-    var unused = hash(); // both are worked out at once
+    var _ = hash(); // both are worked out at once
     return size;
   }
 

@@ -57,7 +57,7 @@ final class LocalProcess {
             renewed,
             loop.after(wait.compareTo(longest) < 0 ? wait : longest, this::answerWaiting));
     waiting = mine;
-    var unused =
+    var _ =
         answer.whenComplete((sent, failure) -> {
           if (answer.isCancelled()) {
             loop.execute(() -> onAborted(mine));
@@ -97,7 +97,7 @@ final class LocalProcess {
 
   private void onAborted(Waiting aborted) {
     if (aborted.equals(waiting)) {
-      var unused = takeWaiting();
+      var _ = takeWaiting();
       expireAfter(AFTER_ABORT);
     }
   }

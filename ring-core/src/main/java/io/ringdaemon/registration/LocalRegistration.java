@@ -168,7 +168,7 @@ final class LocalRegistration {
     boolean changes = known == null || !next.equals(before);
     CompletableFuture<Confirmation> answer =
         processes
-            .computeIfAbsent(name, unused -> new LocalProcess(host, next, () -> expire(name)))
+            .computeIfAbsent(name, _ -> new LocalProcess(host, next, () -> expire(name)))
             .renew(next, changes ? Duration.ZERO : wait);
     if (changes) {
       state = State.RENEWED;

@@ -124,7 +124,7 @@ public final class Batch {
               } catch (RuntimeException refused) {
                 sent = CompletableFuture.failedFuture(refused);
               }
-              var unused = sent.whenComplete((done, error) -> tracker.onAnswer(own, error));
+              var _ = sent.whenComplete((done, error) -> tracker.onAnswer(own, error));
             });
       } catch (RuntimeException rejected) {
         tracker.onAnswer(own, rejected);

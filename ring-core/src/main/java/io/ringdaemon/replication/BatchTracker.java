@@ -100,7 +100,7 @@ public final class BatchTracker {
     }
     Runnable listener = () -> onLoop(() -> result.completeExceptionally(cancelled()));
     cancellation.listen(listener);
-    var unused = finished.thenRun(() -> cancellation.ignore(listener));
+    var _ = finished.thenRun(() -> cancellation.ignore(listener));
   }
 
   void onAnswer(int[] indexes, @Nullable Throwable error) {

@@ -146,7 +146,7 @@ public final class QuorumCall<T> {
       } catch (RuntimeException refused) {
         sent = CompletableFuture.failedFuture(refused);
       }
-      var unused = sent.whenComplete((value, error) -> onLoop(() -> onAnswer(at, value, error)));
+      var _ = sent.whenComplete((value, error) -> onLoop(() -> onAnswer(at, value, error)));
     }
   }
 

@@ -101,7 +101,7 @@ public final class AnnouncedHashes {
     return "%s at %s%s"
         .formatted(
             nameOf(used.getKey()),
-            ids.get(0),
+            ids.getFirst(),
             ids.size() > 1 ? " and %d more".formatted(ids.size() - 1) : "");
   }
 }

@@ -74,8 +74,7 @@ class DeadlinesTest {
           granted.complete(item);
           sleepUntilInterrupted();
         };
-    try (Worker unused =
-        Worker.of("cameras").stopTime(STOP_TIME).transport(granting(LEASE)).start(task)) {
+    try (var _ = Worker.of("cameras").stopTime(STOP_TIME).transport(granting(LEASE)).start(task)) {
       granted.get().awaitEnd();
       assertInTime(System.nanoTime(), asked, LEASE);
       assertInTime(interrupted.get(), asked, LEASE.plus(STOP_TIME));
@@ -84,7 +83,7 @@ class DeadlinesTest {
 
   @Test
   void aLeadersTaskIsInterruptedWhenItsLeaseEnds() throws Exception {
-    try (Candidate unused =
+    try (var _ =
         Candidate.of("billing").transport(granting(LEASE)).start(term -> sleepUntilInterrupted())) {
       assertInTime(interrupted.get(), asked, LEASE);
     }
@@ -100,7 +99,7 @@ class DeadlinesTest {
       return true;
     });
     started.complete(true);
-    try (Candidate unused = builder.start()) {
+    try (var _ = builder.start()) {
       wakes.acquire(3); // two are for the first request
       long woken = System.nanoTime();
       wakes.acquire();
@@ -119,7 +118,7 @@ class DeadlinesTest {
           started.complete(true);
           return response;
         };
-    try (Worker unused = Worker.of("cameras").transport(once).start(granted::complete)) {
+    try (var _ = Worker.of("cameras").transport(once).start(granted::complete)) {
       Item item = granted.get();
       Duration left = lease.minusNanos(System.nanoTime() - asked);
       assertThat(item.leaseLeft()).isLessThanOrEqualTo(left.plusMillis(1)); // it is rounded

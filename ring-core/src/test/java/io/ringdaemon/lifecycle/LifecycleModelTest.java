@@ -141,10 +141,10 @@ class LifecycleModelTest {
       case 7 -> ring.slow = Duration.ofMillis(chance.nextInt(800));
       case 8, 9 -> {
         boolean on = chance.nextBoolean();
-        var unused = life.on(lifecycler -> lifecycler.readOnly(on, all -> true));
+        var _ = life.on(lifecycler -> lifecycler.readOnly(on, all -> true));
       }
       case 10 -> {
-        var unused = life.on(Lifecycler::leave);
+        var _ = life.on(Lifecycler::leave);
       }
       case 11 -> {
         if (life.state() == LEFT) {

@@ -384,7 +384,7 @@ final class RegistrarTest {
     long views = rings.get("cache").index();
 
     for (int i = 19; i < 60; i++) {
-      var unused = put(request("w-" + i, "a"), Duration.ZERO);
+      var _ = put(request("w-" + i, "a"), Duration.ZERO);
     }
     loop.enter(() -> registrar.delete("cache", "w-0", "a"));
     CompletionStage<Void> shown = registrar.shown("cache");

@@ -187,7 +187,7 @@ class ReplicationModelTest {
                 return answer;
               },
               options);
-      var unused =
+      var _ =
           call.result()
               .whenComplete((answers, error) -> {
                 endedAfter = history.size();
@@ -286,7 +286,7 @@ class ReplicationModelTest {
               BatchOptions.DEFAULTS
                   .withCleanup(() -> cleanups[0]++)
                   .withClientError(e -> ((Failed) e).kind == Kind.CLIENT));
-      var unused =
+      var _ =
           tracker
               .result()
               .whenComplete((done, error) -> {

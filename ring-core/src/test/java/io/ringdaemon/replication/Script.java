@@ -110,7 +110,7 @@ final class Script implements Request<String> {
 
   static Throwable error(CompletionStage<?> result) {
     List<Throwable> errors = new ArrayList<>();
-    var unused =
+    var _ =
         result.whenComplete((value, error) -> {
           if (error != null) {
             errors.add(error);

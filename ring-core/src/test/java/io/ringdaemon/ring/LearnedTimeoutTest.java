@@ -89,7 +89,7 @@ class LearnedTimeoutTest {
       if (linked) {
         node.execute(() -> {
           heardAt = time.nanoTime();
-          var unused =
+          var _ =
               store.cas(
                   KEY,
                   ring ->

@@ -129,7 +129,7 @@ final class Contact {
 
   private void tryWrite(String key, byte[] value) {
     Runnable trial = trialWrite;
-    var unused =
+    var _ =
         requests
             .write(key, value, NO_SUCH_REVISION)
             .whenComplete((refused, failure) -> {

@@ -119,7 +119,7 @@ final class KeyFollower<S> {
   private void read(Supplier<CompletionStage<S>> request) {
     reading = true;
     long knownAsOf = subject.asOf();
-    var unused =
+    var _ =
         request
             .get()
             .whenComplete((stored, failure) -> {

@@ -193,7 +193,7 @@ final class KeyWriter<V extends Mergeable<V>> {
   }
 
   private void load() {
-    var unused =
+    var _ =
         link.requests()
             .readConfirmed(key.name())
             .whenComplete((stored, failure) -> {
@@ -300,7 +300,7 @@ final class KeyWriter<V extends Mergeable<V>> {
   private void send(List<Change> changes, byte[] bytes) {
     long revision = value.revision();
     sentAt = world.nanoTime();
-    var unused =
+    var _ =
         link.requests()
             .write(key.name(), bytes, revision)
             .whenComplete((outcome, failure) -> {
@@ -360,7 +360,7 @@ final class KeyWriter<V extends Mergeable<V>> {
     conflictsInRow++;
     turns.ifPresent(it ->
         it.onConflict(
-            conflictsInRow, changes.get(0).age(), Duration.ofNanos(world.nanoTime() - sentAt)));
+            conflictsInRow, changes.getFirst().age(), Duration.ofNanos(world.nanoTime() - sentAt)));
     attemptAfter(
         conflictsInRow % 2 == 1 || turns.filter(WriteTurns::isOwn).isPresent()
             ? Duration.ZERO

@@ -363,7 +363,7 @@ public final class RemoteKvStore implements SealedValues, CopiedValues {
     }
 
     private void readUntilDone(CompletableFuture<Void> current) {
-      var unused =
+      var _ =
           latest
               .get()
               .whenComplete((read, failure) -> {

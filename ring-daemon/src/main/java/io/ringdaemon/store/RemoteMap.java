@@ -134,7 +134,7 @@ final class RemoteMap<V> implements StoredMap<V> {
       return;
     }
     byte[] bytes = SnappyBlock.compress(form.encode(after.get()));
-    var unused =
+    var _ =
         link.requests()
             .write(prefix + name, bytes, known == null ? 0 : known.revision)
             .whenComplete((outcome, failure) -> {

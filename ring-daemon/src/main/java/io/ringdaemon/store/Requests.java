@@ -91,7 +91,7 @@ final class Requests {
     } catch (RuntimeException refused) {
       sent = CompletableFuture.failedFuture(refused);
     }
-    var unused =
+    var _ =
         sent.whenComplete((value, failure) ->
             world
                 .loop()

@@ -116,7 +116,7 @@ public abstract class StoreLock implements LeaderLock {
   /** Calls {@code next} on the loop with the answer or the failure. */
   protected final <T> void onLoop(
       CompletableFuture<T> request, BiConsumer<T, @Nullable Throwable> next) {
-    var unused =
+    var _ =
         request
             .orTimeout(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
             .whenComplete(

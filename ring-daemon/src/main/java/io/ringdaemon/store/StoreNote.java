@@ -113,7 +113,7 @@ public final class StoreNote {
       return;
     }
     Map<String, Instant> sent = unwritten();
-    var unused =
+    var _ =
         map.change(NAME, held -> withLines(held.orElse(Map.of()), sent))
             .whenComplete((written, failure) -> {
               if (failure == null) {

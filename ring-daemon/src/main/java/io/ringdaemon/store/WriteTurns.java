@@ -76,7 +76,7 @@ final class WriteTurns {
         && left().isZero()) {
       asking = true;
       Turn turn = new Turn(self, ROUND_TRIPS * (roundTrip.toMillis() + 1));
-      var unused =
+      var _ =
           requests
               .change(NAME, last -> Optional.of(turn))
               .whenComplete((written, failure) -> asking = false);

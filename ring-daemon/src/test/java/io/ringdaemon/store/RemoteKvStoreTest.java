@@ -78,7 +78,7 @@ class RemoteKvStoreTest extends RemoteStoreContract {
       assertThat(writer.seen()).isEmpty();
     }
     assertThat(added).isCompletedWithValue(Optional.of(1));
-    var unused = writer.add("a", 2);
+    var _ = writer.add("a", 2);
     until("it can be added again", () -> remover.seen().equals(Map.of("a", 2)));
   }
 

@@ -214,8 +214,7 @@ final class Faults {
             leader.kill();
             cluster.time.after(ofSeconds(3), leader::start);
           } else {
-            var unused =
-                leader.send("POST", "/api/v1/rings/default/leader/resign", "", ofSeconds(5));
+            var _ = leader.send("POST", "/api/v1/rings/default/leader/resign", "", ofSeconds(5));
           }
         });
     SimHost first = Day.nextInTurn(cluster, asking);

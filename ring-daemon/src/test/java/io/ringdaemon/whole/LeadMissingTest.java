@@ -29,7 +29,7 @@ class LeadMissingTest {
   @Test
   void allHostsReportItAfter30SecondsUntilItRunsAgain() {
     Program running = new LeadCommandModel(work, leader);
-    var unused = new LeadCommandModel(work, other);
+    var _ = new LeadCommandModel(work, other);
     cluster.runFor(ofMinutes(1));
     running.kill();
 
@@ -41,7 +41,7 @@ class LeadMissingTest {
     assertThat(cluster.messages.get(0).path("text").asString())
         .contains(leader.name + " leads", "waits on " + other.name);
 
-    unused = new LeadCommandModel(work, leader);
+    var _ = new LeadCommandModel(work, leader);
     cluster.runFor(ofSeconds(3));
     assertThat(cluster.isHealthy()).isTrue();
   }
@@ -66,7 +66,7 @@ class LeadMissingTest {
 
   @Test
   void theAdvisedDrainEndsIt() {
-    var unused = new LeadCommandModel(work, other);
+    var _ = new LeadCommandModel(work, other);
     cluster.until("the problem", () -> codes(other).contains("lead_missing"));
 
     leader.drain();

@@ -37,7 +37,7 @@ class MaintenanceTest {
           cluster.time.after(
               Duration.ofNanos(cluster.chance.nextLong(4_000_000)),
               () -> {
-                var unused = host.send("PUT", "/api/v1/drain?safe=true", "", ofSeconds(30));
+                var _ = host.send("PUT", "/api/v1/drain?safe=true", "", ofSeconds(30));
               });
         }
         cluster.runFor(ofSeconds(1));

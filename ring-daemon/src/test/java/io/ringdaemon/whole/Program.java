@@ -64,7 +64,7 @@ abstract class Program {
 
   final void send(
       String method, String target, String body, Duration limit, Consumer<TextResponse> then) {
-    var unused =
+    var _ =
         host.send(method, target, body, limit)
             .thenAccept(answer -> loop.execute(() -> then.accept(answer)));
   }

@@ -96,7 +96,7 @@ class SavedPartitionsTest {
     RingStore store = Insides.ring(one.daemon().orElseThrow(), "default").orElseThrow().store();
     one.loop()
         .execute(() -> {
-          var unused =
+          var _ =
               store.store().cas(RingValue.INSTANCES.key(store.key()), ring -> ring.with(foreign));
         });
     cluster.runFor(ofSeconds(5));

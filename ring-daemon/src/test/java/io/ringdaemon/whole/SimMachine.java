@@ -112,8 +112,8 @@ final class SimMachine implements Machine {
     HttpHandler handler = routes.orElseThrow();
     threads.node.execute(() -> {
       CompletableFuture<Response> work = handler.handle(request).toCompletableFuture();
-      var unused = answer.thenRun(() -> work.cancel(false));
-      var unusedToo =
+      var _ = answer.thenRun(() -> work.cancel(false));
+      var _ =
           work.thenAccept(response ->
               threads.node.execute(() -> {
                 TextResponse text = TextResponse.of(response);

@@ -179,7 +179,7 @@ final class SimReferee {
   /** Asks each daemon for its problems every second. */
   private void watch() {
     for (SimHost host : cluster.hosts) {
-      var unused =
+      var _ =
           host.send("GET", "/api/v1/health", "", ofSeconds(1))
               .thenAccept(answer -> {
                 List<JsonNode> problems = SimHost.problemsIn(WholeCluster.json(answer));

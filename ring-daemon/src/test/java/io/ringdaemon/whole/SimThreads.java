@@ -84,7 +84,7 @@ final class SimThreads implements Threads {
     if (!stage.isDone()) {
       Coroutine waiting =
           Coroutine.current().orElseThrow(() -> new AssertionError("this thread must not block"));
-      var unused = stage.whenComplete((result, failure) -> node.execute(waiting::resume));
+      var _ = stage.whenComplete((result, failure) -> node.execute(waiting::resume));
       waiting.pause();
     }
   }

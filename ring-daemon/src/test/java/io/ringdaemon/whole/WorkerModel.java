@@ -91,7 +91,7 @@ final class WorkerModel extends Program {
       }
     }
     if (session.hasLeft()) {
-      var unused =
+      var _ =
           host.send(
               "DELETE", path + "?incarnation=" + session.incarnation(), "", Duration.ofSeconds(5));
       kill();

@@ -130,7 +130,7 @@ public record RingStatus(
             .map(Instance::host)
             .distinct()
             .toList();
-    return hosts.size() == 1 ? hosts.get(0) : voter.node();
+    return hosts.size() == 1 ? hosts.getFirst() : voter.node();
   }
 
   public static String withoutPort(String address) {

@@ -176,7 +176,7 @@ public final class ReplicaElections implements Elections {
     }
     peers.courier().receive(TOPIC, this::received);
     this.cleanUp = PeriodicTask.start(world, CLEAN_UP, 0.2, this::removeIdle);
-    var unused = store.firstContact().thenRun(this::begin);
+    var _ = store.firstContact().thenRun(this::begin);
     world.loop().after(peers.aloneAfter(), this::begin);
   }
 
@@ -209,7 +209,7 @@ public final class ReplicaElections implements Elections {
    * @param disk gets all elections from then on, after each change; it may read them on any thread
    */
   public void keep(ElectedReplicas saved, Consumer<Supplier<ElectedReplicas>> disk) {
-    var unused =
+    var _ =
         ready.thenRun(() -> {
           saved.entries().stream()
               .collect(Collectors.groupingBy(entry -> index(entry.id())))
@@ -404,7 +404,7 @@ public final class ReplicaElections implements Elections {
           due.add(one);
         }
       }
-      var unused =
+      var _ =
           write(index, due)
               .whenComplete((done, failure) -> candidacies.forEach(ReplicaElections.this::finish));
     }
@@ -489,7 +489,7 @@ public final class ReplicaElections implements Elections {
   private void removeIdle() {
     tracker.memory(keys.stream().mapToLong(key -> store.get(key).memory()).sum());
     for (String key : tracker.idle(world.nanoTime(), IDLE)) {
-      var unused = settle(key, "", new Arrival(world.nanoTime(), 0, 0));
+      var _ = settle(key, "", new Arrival(world.nanoTime(), 0, 0));
     }
   }
 
@@ -560,7 +560,7 @@ public final class ReplicaElections implements Elections {
             ? CompletableFuture.completedFuture(null)
             : store.cas(
                 keys.get(round.index), value -> value.merge(newer, world.now()).merged().value());
-    var unused =
+    var _ =
         merged.whenComplete((done, failure) -> {
           answer.getSightingsList().forEach(this::learn);
           round.answered(from);

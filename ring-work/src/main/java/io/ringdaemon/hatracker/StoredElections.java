@@ -166,7 +166,7 @@ public final class StoredElections implements Elections {
       adding.merge(tenant, 1, Integer::sum);
     }
     AtomicBoolean vacant = new AtomicBoolean();
-    var unused =
+    var _ =
         store
             .change(
                 key,
@@ -275,7 +275,7 @@ public final class StoredElections implements Elections {
     starting = true;
     while (running < MAX_WRITES && !writes.isEmpty()) {
       running++;
-      var unused =
+      var _ =
           writes
               .remove()
               .get()

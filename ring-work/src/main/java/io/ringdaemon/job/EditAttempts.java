@@ -56,7 +56,7 @@ final class EditAttempts extends Attempts<Result<JobResult>> {
   }
 
   void submit() {
-    var unused = run().thenAccept(last -> report(last.answer().orElseThrow()));
+    var _ = run().thenAccept(last -> report(last.answer().orElseThrow()));
   }
 
   @Override

@@ -273,7 +273,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   private CompletionStage<Void> readLatest() {
     CompletableFuture<Void> done = new CompletableFuture<>();
     var timeout = world.loop().after(MAX_READ_WAIT, () -> done.complete(null));
-    var unused = store.latest(key).whenComplete((table, failure) -> done.complete(null));
+    var _ = store.latest(key).whenComplete((table, failure) -> done.complete(null));
     return done.thenRun(timeout::cancel);
   }
 
@@ -622,7 +622,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     heldUntil = held.map(entry -> world.now().plusMillis(hold.left(entry, millis())));
     if (held.filter(entry -> hold.left(entry, millis()) == 0).isPresent()
         && shared.current().isPresent()) {
-      var unused = shared.apply(this::endHold);
+      var _ = shared.apply(this::endHold);
     }
   }
 
@@ -650,7 +650,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
             .map(job ->
                 change(job.getName(), now -> endOrMark(now.job(job.getName())))
                     .toCompletableFuture());
-    var unused =
+    var _ =
         CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))
             .whenComplete((done, failure) -> sweeping = false);
   }

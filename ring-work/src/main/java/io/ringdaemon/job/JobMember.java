@@ -309,7 +309,7 @@ public final class JobMember {
     }
 
     void submit() {
-      var unused = run().thenAccept(this::report);
+      var _ = run().thenAccept(this::report);
     }
 
     @Override
@@ -425,7 +425,7 @@ public final class JobMember {
           Math.min(left, LeaseTimes.HOLD.toMillis()); // an ended run leaves no timer behind
       world.loop().after(Duration.ofMillis(pause), () -> expire(id, run));
     } else if (runs.remove(id, run)) {
-      var unused = run.endAfterTimeout().map(this::send);
+      var _ = run.endAfterTimeout().map(this::send);
     }
   }
 

@@ -66,7 +66,7 @@ final class LeaderContact {
     watchedSince = OptionalLong.of(watchedSince.orElse(millis()));
     if (millis() - Math.max(answered, watched) >= interval() || isRetryDue()) {
       watched = millis();
-      var unused = ping(service.get());
+      var _ = ping(service.get());
     }
   }
 

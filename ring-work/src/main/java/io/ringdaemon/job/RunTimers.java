@@ -64,7 +64,7 @@ final class RunTimers {
 
   /** Must be called regularly on every node, with each job. */
   void see(Job job, long now) {
-    var unused = sinceMark(job, now);
+    var _ = sinceMark(job, now);
   }
 
   /** The time since the run was renewed, or since this node first saw this version of its job. */

@@ -88,7 +88,7 @@ public sealed interface LockCommand extends Command {
 
     @Override
     public boolean isEnd() {
-      return operations.size() == 1 && operations.get(0).verb() == Operation.Verb.UNLOCK;
+      return operations.size() == 1 && operations.getFirst().verb() == Operation.Verb.UNLOCK;
     }
 
     @Override

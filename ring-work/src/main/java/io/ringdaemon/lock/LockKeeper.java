@@ -144,7 +144,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
 
     @Override
     public void onPrepared() {
-      var unused = store.firstContact().thenRun(() -> loaded.complete(null));
+      var _ = store.firstContact().thenRun(() -> loaded.complete(null));
     }
 
     @Override
@@ -164,7 +164,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
       lastIndex = Math.max(lastIndex, table.index());
       timers.restart();
       missing.clear();
-      var unused = publish(table).thenRun(() -> loaded.complete(null));
+      var _ = publish(table).thenRun(() -> loaded.complete(null));
     }
   }
 
@@ -208,7 +208,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     this.publisher = strong.map(it -> new CommitPublisher(context, it::commitReceivers));
     strong.ifPresent(it -> it.keptBy(new StrongKeeper()));
     timer.start();
-    var unused = store.firstContact().thenRun(this::onFirstContact);
+    var _ = store.firstContact().thenRun(this::onFirstContact);
   }
 
   private void onFirstContact() {
@@ -236,7 +236,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
         && pending.isSuperseded(store.get(key), ring.get(), self.name(), world.now())) {
       disk.endHold(false);
     } else if (pending != null) {
-      var unused = merge(pending.toRestore(store.get(key), self.name(), world.now(), rules));
+      var _ = merge(pending.toRestore(store.get(key), self.name(), world.now(), rules));
     }
   }
 
@@ -463,7 +463,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
 
   private LockResult answered(LockCommand command, LockResult result) {
     if (command instanceof LockCommand.RenewSession && result.done()) {
-      LockEntry entry = result.results().get(0);
+      LockEntry entry = result.results().getFirst();
       timers.renew(entry.name(), (Session) entry.content(), sessionTime());
     }
     return rules().fitsMessage(result)
@@ -522,7 +522,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     countOthers();
     if (mode() == Mode.STRONG) {
       cutOff = false; // only the side with most voters can end sessions
-      var unused = apply(this::correctGossip);
+      var _ = apply(this::correctGossip);
     }
     LockTable seen =
         (mode() == Mode.ADVISORY ? shared.current() : strong.flatMap(StrongTable::current))
@@ -534,14 +534,13 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     List<String> ended = ended(seen);
     if (!ended.isEmpty() && now - endsSessionsFrom >= 0) {
       // The rule may wait behind a renewal, so it decides again.
-      var unused =
+      var _ =
           apply(state -> end(state.table(), notRenewed(ended(state.table()), seen, state.table())));
     }
     // With many writers, one whose clock is behind would cut short the delays of all others.
     long date = world.now().toEpochMilli();
     if (!shared.hasManyWriters() && LockRules.isOverlong(survey.latestDelay(), date)) {
-      var unused =
-          apply(state -> change(LockRules.shortenDelays(state.table(), nextIndex(), date)));
+      var _ = apply(state -> change(LockRules.shortenDelays(state.table(), nextIndex(), date)));
     }
   }
 

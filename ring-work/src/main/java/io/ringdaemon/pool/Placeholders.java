@@ -54,7 +54,7 @@ final class Placeholders {
   /** Only the first worker counts, because releases up to 0.11.0 have stored a hundred. */
   static boolean isPlaceholder(Pool pool) {
     return !pool.workers().isEmpty()
-        && pool.workers().get(0).getLease() > IMPOSSIBLE_LEASE
-        && pool.workers().get(0).getId().startsWith(ABSENT_WORKER);
+        && pool.workers().getFirst().getLease() > IMPOSSIBLE_LEASE
+        && pool.workers().getFirst().getId().startsWith(ABSENT_WORKER);
   }
 }

@@ -234,7 +234,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
         .removeIf(it -> it.getValue().isIdle() && latest.pool(it.getKey()).isRemoved());
     for (Pool pool : latest.pools()) {
       if (leads && store.whyUnavailable(pool.name()).isEmpty()) {
-        var unused = reportedLeads.takeDueLeave(pool, millis()).map(this::submit);
+        var _ = reportedLeads.takeDueLeave(pool, millis()).map(this::submit);
         writerOf(pool).tick(pool);
       } else {
         writerOf(pool).see(pool);
@@ -247,7 +247,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
               || member.ring().instances().stream().noneMatch(one -> one.health().down());
       store.sweep(writers::containsKey, complete);
       for (String name : Room.excessRemnants(latest.pools())) {
-        var unused = submit(PoolRequest.newBuilder().setPool(name).setRemove(true).build());
+        var _ = submit(PoolRequest.newBuilder().setPool(name).setRemove(true).build());
       }
     }
   }

@@ -199,7 +199,7 @@ final class PoolStore {
           new StoredTable(
               context.store(), key, SharedTable.open(context, name, key, disk, owner), disk));
     }
-    this.main = tables.get(tables.size() - 1);
+    this.main = tables.getLast();
     this.strong = main.shared().limitedTo().isEmpty();
     this.withoutGossip = new WithoutGossip(context.ring(), !main.shared().isGossiped());
     this.stamper = Optional.of(context.self()).filter(any -> kind == PoolKind.POOL && !strong);

@@ -52,7 +52,7 @@ record Receipts(List<PoolReceipt> latest) {
 
   private PoolResult answer(PoolReceipt receipt, ItemList list) {
     // With the tag of a later list, the client could overwrite what it has never seen.
-    String tag = receipt.equals(latest.get(0)) ? list.tag() : "";
+    String tag = receipt.equals(latest.getFirst()) ? list.tag() : "";
     return Decisions.DONE.toBuilder()
         .setAdded(receipt.getAdded())
         .setRemoved(receipt.getRemoved())

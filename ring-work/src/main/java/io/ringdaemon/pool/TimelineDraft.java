@@ -205,7 +205,7 @@ final class TimelineDraft {
           event(kind, term.worker(), term.host())
               .setCauseValue(term.cause().number())
               .setCount(items.size())
-              .setItem(kind == Kind.ENDED ? "" : Passwords.masked(items.get(0))),
+              .setItem(kind == Kind.ENDED ? "" : Passwords.masked(items.getFirst())),
           open -> items.stream().map(lastTerms::get).anyMatch(last -> isIn(open, last)));
     });
     Cause vacancy =

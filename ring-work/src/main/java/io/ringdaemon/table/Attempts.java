@@ -65,7 +65,7 @@ public abstract class Attempts<T> {
   }
 
   private void attempt(String id) {
-    var unused =
+    var _ =
         send(id)
             .handle((answer, failure) ->
                 new Attempt<>(

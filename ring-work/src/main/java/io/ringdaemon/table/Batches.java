@@ -182,7 +182,7 @@ final class Batches<V extends EntryMap<?, V>> {
   }
 
   private void resume() {
-    var unused = writer.checkLead();
+    var _ = writer.checkLead();
     if (writer.isLapsed()) {
       world.loop().after(LAPSE_CHECK, this::resume);
       return;

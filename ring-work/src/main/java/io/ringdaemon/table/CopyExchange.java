@@ -229,7 +229,7 @@ final class CopyExchange<V extends EntryMap<?, V>> {
         .setRange(
             TableRange.newBuilder()
                 .setFrom(from)
-                .setNext(pieces.size() < 2 ? "" : pieces.get(1).value().content().get(0)))
+                .setNext(pieces.size() < 2 ? "" : pieces.get(1).value().content().getFirst()))
         .setTable(
             ByteString.copyFrom(
                 codec.encode(pieces.isEmpty() ? codec.empty() : pieces.get(0).value())))

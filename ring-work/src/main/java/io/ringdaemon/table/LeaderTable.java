@@ -346,7 +346,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   }
 
   private void save(Batch<V> batch, long id) {
-    var unused =
+    var _ =
         saved
             .flush(batch.changes())
             .whenComplete((done, failure) ->
@@ -356,7 +356,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   private void commit(Batch<V> batch, Set<NodeLife> receivers) {
     sentPieces = List.of();
     CompletionStage<V> written = store.cas(key, held -> held.merge(batch.changes()).value());
-    var unused =
+    var _ =
         written.whenComplete((done, failure) -> {
           if (failure != null) {
             batches.onFailure("the leader can't store changes: " + Failures.message(failure));
@@ -460,7 +460,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     // Write to disk before changing the store, whose watch would otherwise write the file again.
     CompletionStage<Void> onDisk =
         replicate.getOnDisk() ? saved.flush(changes) : CompletableFuture.completedFuture(null);
-    var unused =
+    var _ =
         store
             .accept(key, changes)
             .thenRun(() -> replicate.getTransactionsMap().forEach(executed::add))

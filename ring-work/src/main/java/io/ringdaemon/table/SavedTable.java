@@ -68,7 +68,7 @@ public final class SavedTable<V extends EntryMap<?, V>> {
   private void restore(Copy<V> copy) {
     complete = copy.complete();
     ahead = copy.table();
-    var unused = store.cas(key, held -> held.merge(copy.table()).value());
+    var _ = store.cas(key, held -> held.merge(copy.table()).value());
   }
 
   /** Restores a copy on hold that no longer counts as overaged. */

@@ -50,7 +50,7 @@ record StoreTable<V extends EntryMap<?, V>>(
         };
     return store
         .cas(key, rule.isRepeatable() ? update : new AtMostOnce<>(update))
-        .thenApply(done -> last.get(0));
+        .thenApply(done -> last.getFirst());
   }
 
   @Override

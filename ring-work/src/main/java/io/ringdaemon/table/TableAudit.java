@@ -96,7 +96,7 @@ final class TableAudit<V extends EntryMap<?, V>> {
     dueAt = now + INTERVAL * Math.max(1, stored.table().entries().size() / ENTRIES_PER_INTERVAL);
     checking = true;
     batches.sent().ifPresent(batch -> written.addAll(batch.ids()));
-    var unused =
+    var _ =
         keys.stamp()
             .thenCompose(stamp -> check(stamp, stored))
             .whenComplete((done, failure) -> {

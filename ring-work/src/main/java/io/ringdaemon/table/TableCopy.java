@@ -39,7 +39,7 @@ final class TableCopy<V extends EntryMap<?, V>> {
     // A file without a head is from the time when this ring was in gossip.
     if (disk.head().isEmpty() && saved.entries().size() > saved.tombstones()) {
       disk.keepReplaced(saved);
-      var unused = disk.flush(new TableDisk.Copy<>(empty, true));
+      var _ = disk.flush(new TableDisk.Copy<>(empty, true));
     }
     store.publish(key, snapshot.table());
   }
@@ -112,7 +112,7 @@ final class TableCopy<V extends EntryMap<?, V>> {
       disk.setHead(next.head());
       // A pool spans several tables. With save, a large one could reach the disk many seconds after
       // the others.
-      var unused = disk.flush(new TableDisk.Copy<>(next.table(), true));
+      var _ = disk.flush(new TableDisk.Copy<>(next.table(), true));
     }
     store.publish(key, next.table());
   }

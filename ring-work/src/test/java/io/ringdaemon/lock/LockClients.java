@@ -170,7 +170,7 @@ public final class LockClients {
 
   private void ask(Client client, Node node, LockCommand command, Consumer<LockResult> then) {
     client.busy = true;
-    var unused =
+    var _ =
         node.apply(command)
             .whenComplete((result, failure) -> {
               client.busy = false;

@@ -61,7 +61,7 @@ class LockKeeperTest {
                 new LockEntry(LockEntry.key("key"), ahead * 1_000, new LockEntry.Removed(ahead)))));
 
     runFor(59);
-    var unused = a.execute(operation(Verb.LOCK, "s"));
+    var _ = a.execute(operation(Verb.LOCK, "s"));
     runFor(3);
     assertThat(holder(a)).isEmpty();
     a.done(operation(Verb.LOCK, "s"));
@@ -286,7 +286,7 @@ class LockKeeperTest {
   void aCommandThatWaitsBehindAnotherEndsWhenTheLeadIsLost() {
     runFor(1);
     all.arrives = message -> !message.is(LockMessage.KindCase.COPY);
-    var unused = a.execute(createSession("s", TTL));
+    var _ = a.execute(createSession("s", TTL));
     runFor(0.1);
     CompletableFuture<Result<LockResult>> answer = a.execute(operation(Verb.LOCK, "s"));
 

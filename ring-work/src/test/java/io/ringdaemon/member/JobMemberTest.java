@@ -224,7 +224,7 @@ class JobMemberTest {
     withLease(15_000, 0);
     loseAnswers();
 
-    var unused = submit(host, Verb.BEGIN);
+    var _ = submit(host, Verb.BEGIN);
     all.time.runFor(ofSeconds(30));
 
     assertThat(jobs.get(leader).table().jobs()).isEmpty();
@@ -342,7 +342,7 @@ class JobMemberTest {
     assertThat(ask(host, Verb.RENEW)).isEqualTo(Decision.REFUSED);
     loseRequests(true);
     request.getRunBuilder().setState(State.STOPPED);
-    var unused = submit(host, Verb.END);
+    var _ = submit(host, Verb.END);
     assertThat(stateAfter(7)).isEqualTo(State.RUNNING);
     loseRequests(false);
     assertThat(stateAfter(4)).isEqualTo(State.STOPPED);

@@ -302,7 +302,7 @@ class FencedTableTest extends SharedTableContract {
     done(writer.apply(add(1)));
     Set<Integer> seen = new HashSet<>();
     for (int i = 0; i < 20; i++) {
-      var unused = writer.apply(add(1));
+      var _ = writer.apply(add(1));
       runFor(0.02);
       seen.add(nodes.get(1).entries());
     }
@@ -328,7 +328,7 @@ class FencedTableTest extends SharedTableContract {
     Writer writer = writer(0);
     failStore(0, true);
     for (int i = 0; i < 15; i++) {
-      var unused = writer.apply(add(1));
+      var _ = writer.apply(add(1));
       runFor(1);
     }
     assertThat(writer.table().obstacle())

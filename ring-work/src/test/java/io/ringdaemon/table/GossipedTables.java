@@ -218,7 +218,7 @@ abstract class GossipedTables extends SharedTableContract {
 
     @Override
     public void save(Copy<RingDesc> copy) {
-      var unused = flush(copy);
+      var _ = flush(copy);
     }
 
     @Override

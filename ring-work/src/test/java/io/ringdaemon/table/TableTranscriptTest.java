@@ -59,8 +59,7 @@ class TableTranscriptTest {
       case "nodes" -> start(Integer.parseInt(words[1]), Integer.parseInt(words[3]));
       case "lead" -> leader = cluster.writer(number(words[1]));
       case "add" -> {
-        var unused =
-            leader.apply(cluster.add(Integer.parseInt(words[1]))).thenAccept(this::printAnswer);
+        var _ = leader.apply(cluster.add(Integer.parseInt(words[1]))).thenAccept(this::printAnswer);
       }
       case "run" -> cluster.time.runFor(GoDuration.parse(words[1]).orElseThrow());
       case "skip" -> {

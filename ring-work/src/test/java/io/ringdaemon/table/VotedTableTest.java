@@ -113,7 +113,7 @@ class VotedTableTest extends GossipedTables {
     for (int i = 0; i < clients; i++) {
       busy.add(writer.apply(add(1)));
     }
-    var unused =
+    var _ =
         busy.get(0)
             .thenRun(() -> {
               time.after(Duration.ofMillis(1), () -> busy.add(writer.apply(add(1))));
@@ -370,7 +370,7 @@ class VotedTableTest extends GossipedTables {
   void whatAnInterruptedTermLeftIsCommittedBeforeAnybodyReadsIt() {
     Writer writer = established();
     nodes.subList(1, 4).forEach(node -> node.diskFull = true);
-    var unused = writer.apply(add(1));
+    var _ = writer.apply(add(1));
     runFor(1);
     leader = -1;
     runFor(1);

@@ -162,7 +162,7 @@ final class JobCall {
 
   private void awaitReport(Duration limit) {
     try {
-      var unused = await(reported, limit);
+      var _ = await(reported, limit);
     } catch (InterruptedException e) { // the report goes on
       Thread.currentThread().interrupt();
     }
@@ -179,7 +179,7 @@ final class JobCall {
             ReflectionUtils.rethrowRuntimeException(failure);
           }
         };
-    var unused =
+    var _ =
         decision
             .thenAccept(decided -> {
               if (decided instanceof Refused) {

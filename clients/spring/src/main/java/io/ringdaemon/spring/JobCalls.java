@@ -87,7 +87,7 @@ final class JobCalls implements SmartLifecycle, ApplicationListener<ContextClose
     }
     call.start();
     calls.add(call);
-    var unused = call.finished().thenRun(() -> calls.remove(call));
+    var _ = call.finished().thenRun(() -> calls.remove(call));
     return Optional.empty();
   }
 
@@ -134,7 +134,7 @@ final class JobCalls implements SmartLifecycle, ApplicationListener<ContextClose
   public void stop(Runnable callback) {
     running = false;
     beforeLeaving();
-    var unused =
+    var _ =
         CompletableFuture.allOf(
                 calls.stream().map(JobCall::finished).toArray(CompletableFuture<?>[]::new))
             .thenRun(callback);

@@ -62,7 +62,7 @@ final class Membership implements SmartLifecycle, ApplicationListener<Applicatio
   /** Waits if necessary, because a request can arrive as soon as the port is open. */
   Registration registration() throws InterruptedException {
     if (registration == null && !Thread.currentThread().equals(startingThread)) {
-      var unused = triedToJoin.await(MAX_JOIN_WAIT_SECONDS, TimeUnit.SECONDS);
+      var _ = triedToJoin.await(MAX_JOIN_WAIT_SECONDS, TimeUnit.SECONDS);
     }
     Registration joined = registration;
     if (joined == null) {

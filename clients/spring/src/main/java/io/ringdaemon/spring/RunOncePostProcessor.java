@@ -107,7 +107,7 @@ final class RunOncePostProcessor extends AbstractBeanFactoryAwareAdvisingPostPro
   /** Beans of one class may share a method that only other code calls. */
   private void claimName(Owner owner) {
     String name = job(owner.method()).name();
-    Owner first = ownersByName.computeIfAbsent(name, unused -> owner);
+    Owner first = ownersByName.computeIfAbsent(name, _ -> owner);
     boolean scheduled =
         AnnotatedElementUtils.hasAnnotation(owner.method(), Scheduled.class)
             || AnnotatedElementUtils.hasAnnotation(owner.method(), Schedules.class);
@@ -156,7 +156,7 @@ final class RunOncePostProcessor extends AbstractBeanFactoryAwareAdvisingPostPro
   private ScheduledJob job(Method method) {
     RunOnce once =
         Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, RunOnce.class));
-    return jobs.computeIfAbsent(method, unused -> ScheduledJob.of(method, once, environment));
+    return jobs.computeIfAbsent(method, _ -> ScheduledJob.of(method, once, environment));
   }
 
   private @Nullable Object runOnce(MethodInvocation call) throws Exception {

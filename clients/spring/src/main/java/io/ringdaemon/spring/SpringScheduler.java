@@ -93,7 +93,7 @@ final class SpringScheduler implements SchedulingConfigurer {
   /** Runs the task as soon as the job's scheduler has a thread. Only after {@link #isCaller}. */
   void execute(ScheduledJob job, Runnable task) {
     TaskScheduler scheduler = scheduler().orElseThrow();
-    var unused =
+    var _ =
         scheduler.schedule(
             new SchedulingAwareRunnable() {
               @Override

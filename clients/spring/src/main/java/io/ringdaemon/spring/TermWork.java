@@ -160,7 +160,7 @@ final class TermWork {
     long deadline = System.nanoTime() + STOP_TIME.toNanos();
     while (!running.isEmpty() && deadline - System.nanoTime() > 0) {
       try {
-        var unused = ended.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        var _ = ended.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       } catch (InterruptedException e) {
         // The library says that the term is over, which the parts know already.
       }

@@ -67,7 +67,7 @@ public final class AccessToken {
    * One of the default files, which are all in one folder; empty if the user has chosen a token.
    */
   Optional<Path> defaultFile() {
-    return byDefault ? Optional.of(files.get(0)) : Optional.empty();
+    return byDefault ? Optional.of(files.getFirst()) : Optional.empty();
   }
 
   /** Empty if the token is fixed, or no file can be read. */

@@ -119,7 +119,7 @@ public final class SocketOwners {
   public static String nameOf(long user) {
     String id = Long.toString(user);
     Optional<List<String>> row = rowOf("/etc/passwd", ":", 2, id);
-    return row.isPresent() ? row.get().get(0) : id;
+    return row.isPresent() ? row.get().getFirst() : id;
   }
 
   /** The first row of a table of the system that has {@code value} in {@code column}. */

@@ -30,7 +30,7 @@ public final class SilenceClock {
 
   /** The process runs now, and its next tick is {@code due}. */
   public void onTick(long now, long due) {
-    var unused = at(now);
+    var _ = at(now);
     runsUntil = Math.max(runsUntil, due + TOLERANCE.toMillis());
   }
 

@@ -65,8 +65,7 @@ final class AccountWatch {
     this.own = own;
     this.position = world.chance().nextInt(Mesh.MAX_MEMBERS);
     courier.receive(TOPIC, this::received);
-    var unused =
-        PeriodicTask.startOnBeat(world.loop(), INTERVAL, this::round); // ends with the loop
+    var _ = PeriodicTask.startOnBeat(world.loop(), INTERVAL, this::round); // ends with the loop
   }
 
   /** Any thread. */

@@ -50,7 +50,7 @@ final class HttpCredentials {
     this.secretFiles = secretFiles;
     checkPermissions();
     this.files = new WatchedFiles<>(WatchedFiles.read(files));
-    var unused = // ends with the executor
+    var _ = // ends with the executor
         checks.scheduleWithFixedDelay(
             TaskFailures.OFF_THE_LOOP.guarded("the check of HTTP's files", this::check),
             PERIOD_SECONDS,

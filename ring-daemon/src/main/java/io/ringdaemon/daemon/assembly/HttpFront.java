@@ -114,7 +114,7 @@ final class HttpFront {
       @Override
       public Executor after(Duration delay) {
         return task -> {
-          var unused = threads.after(delay, task);
+          var _ = threads.after(delay, task);
         };
       }
     };

@@ -321,7 +321,7 @@ public final class Migration {
       gossip.ifPresent(parts -> {
         await(() -> "the last change was not sent", () -> parts.store().drained());
         await(() -> "could not leave", () -> parts.mesh().leave());
-        var unused = parts.mesh().stop();
+        var _ = parts.mesh().stop();
       });
       stores.stop();
       dataDir.ifPresent(DataDir::close);

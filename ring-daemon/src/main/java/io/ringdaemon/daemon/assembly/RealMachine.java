@@ -109,7 +109,7 @@ final class RealMachine implements Machine {
               .getPort();
       return new Listener(port, http::closeStreams, http::stop);
     } catch (RuntimeException unbound) {
-      var unused = http.stop();
+      var _ = http.stop();
       throw unbound;
     }
   }

@@ -132,10 +132,10 @@ public final class Reloads {
    * succeeds: whoever asked for it sees no answer to a signal.
    */
   public CompletionStage<String> refuseReload(List<String> problems) {
-    refusedReload = problems.get(0);
+    refusedReload = problems.getFirst();
     problems.forEach(problem ->
         LOG.log(Level.ERROR, "The reload is refused, and nothing has changed: {0}", problem));
-    return CompletableFuture.completedFuture(problems.get(0));
+    return CompletableFuture.completedFuture(problems.getFirst());
   }
 
   /** Sets what reads the configuration again when a client asks for that. Any thread. */

@@ -76,8 +76,7 @@ final class RotationWatch {
     this.keys = keys;
     this.voters = voters;
     courier.receive(TOPIC, this::received);
-    var unused =
-        PeriodicTask.startOnBeat(world.loop(), INTERVAL, this::round); // ends with the loop
+    var _ = PeriodicTask.startOnBeat(world.loop(), INTERVAL, this::round); // ends with the loop
   }
 
   /** Any thread. */

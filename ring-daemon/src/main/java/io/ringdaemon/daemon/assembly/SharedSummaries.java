@@ -33,7 +33,7 @@ final class SharedSummaries implements Supplier<List<Feature.Summary>> {
       long pause = share.pauseAfter(began, threads.nanoTime());
       if (pause > 0) {
         shared = summaries;
-        var unused = threads.after(Duration.ofNanos(pause), () -> shared = null);
+        var _ = threads.after(Duration.ofNanos(pause), () -> shared = null);
       }
     }
     return summaries;

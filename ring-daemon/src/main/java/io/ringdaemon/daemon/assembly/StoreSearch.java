@@ -127,7 +127,7 @@ final class StoreSearch implements Feature {
     }
 
     private void proceedAfter(CompletionStage<?> request) {
-      var unused =
+      var _ =
           request.whenComplete((done, failure) -> {
             if (failure != null) {
               StoreException why = StoreException.of(failure);

@@ -73,7 +73,7 @@ public final class Probes {
             LOG.log(
                 System.Logger.Level.INFO,
                 "The check {0} has printed: {1}",
-                command.get(0),
+                command.getFirst(),
                 shorten(Redaction.echoes(command, ended.firstLine())));
           }
           return shorten(ended.publicFailure(limit));

@@ -87,7 +87,7 @@ final class ConfigFileWatch {
           ? Optional.empty()
           : notice(file, "The daemon doesn't use the changes yet.");
     } catch (ConfigException refused) {
-      return notice(file, "The daemon can't start with it: " + refused.problems().get(0));
+      return notice(file, "The daemon can't start with it: " + refused.problems().getFirst());
     }
   }
 

@@ -108,7 +108,8 @@ final class ForgetCommand extends ClientCommand {
     List<String> rings =
         allRings
             ? ringNames(daemon)
-            : List.of(ringToChange(daemon, named ? Optional.of(words.get(0)) : Optional.empty()));
+            : List.of(
+                ringToChange(daemon, named ? Optional.of(words.getFirst()) : Optional.empty()));
     return allUnhealthy ? forgetUnhealthy(daemon, rings) : forget(daemon, rings, ids);
   }
 

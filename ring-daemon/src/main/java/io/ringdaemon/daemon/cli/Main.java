@@ -287,8 +287,8 @@ public final class Main extends CliCommand {
   /** The heading of the group that begins with this command; otherwise empty. */
   static String headingBefore(String command) {
     return GROUPS.stream()
-        .filter(
-            group -> group.commands().get(0).getAnnotation(Command.class).name().equals(command))
+        .filter(group ->
+            group.commands().getFirst().getAnnotation(Command.class).name().equals(command))
         .map(Group::heading)
         .findFirst()
         .orElse("");

@@ -93,7 +93,7 @@ final class ManCommand extends CliCommand {
     var page = new StringBuilder();
     page.append(".TH %s 1 \"\" \"ring-daemon %s\"\n".formatted(upper(name), Version.text()));
     List<String> description = List.of(spec.usageMessage().description());
-    page.append(".SH NAME\n").append(escaped(name + " - " + description.get(0))).append('\n');
+    page.append(".SH NAME\n").append(escaped(name + " - " + description.getFirst())).append('\n');
     CommandLine.Help help =
         new CommandLine.Help(spec, CommandLine.Help.defaultColorScheme(Ansi.OFF));
     unfilled(page, "SYNOPSIS", help.synopsis(0));

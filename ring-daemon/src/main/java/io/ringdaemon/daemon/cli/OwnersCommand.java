@@ -73,7 +73,7 @@ final class OwnersCommand extends ClientCommand {
   @Override
   protected int ask(DaemonClient daemon) {
     boolean named = words.size() > 1;
-    String ring = ring(daemon, named ? Optional.of(words.get(0)) : Optional.empty());
+    String ring = ring(daemon, named ? Optional.of(words.getFirst()) : Optional.empty());
     ArrayNode all = JsonTree.NODES.arrayNode();
     var table = new Table("KEY", "OWNERS", "CAN FAIL");
     List<String> failures = new ArrayList<>();

@@ -51,13 +51,13 @@ final class ReadOnlyCommand extends ClientCommand {
 
   @Override
   protected int ask(DaemonClient daemon) {
-    String word = words.get(words.size() - 1).toLowerCase(Locale.ROOT);
+    String word = words.getLast().toLowerCase(Locale.ROOT);
     boolean on = word.equals("on");
     if (!on && !word.equals("off")) {
       throw new ParameterException(commandLine(), "Use \"on\" or \"off\", not \"" + word + "\".");
     }
     String ring =
-        ringToChange(daemon, words.size() == 2 ? Optional.of(words.get(0)) : Optional.empty());
+        ringToChange(daemon, words.size() == 2 ? Optional.of(words.getFirst()) : Optional.empty());
     String id =
         instance.isEmpty()
             ? Table.field(daemon.get(ringPath(ring)).orFail().body(), "selfId")

@@ -38,7 +38,7 @@ final class Shortcut {
         return Optional.empty();
       }
     }
-    Optional<String> first = words.isEmpty() ? Optional.empty() : Optional.of(words.get(0));
+    Optional<String> first = words.isEmpty() ? Optional.empty() : Optional.of(words.getFirst());
     return Optional.ofNullable(
         switch (args[0]) {
           case "leader" -> words.size() <= 1 ? new LeaderCommand(first) : null;

@@ -59,6 +59,6 @@ public record CheckConfig(
     }
     return !http.isEmpty()
         ? "http " + Redaction.urls(http)
-        : !tcp.isEmpty() ? "tcp " + tcp : "exec " + exec.get(0);
+        : !tcp.isEmpty() ? "tcp " + tcp : "exec " + exec.getFirst();
   }
 }

@@ -17,7 +17,7 @@ final class CommandWords {
         words.size() + " words",
         "at most " + MAX_WORDS + " words");
     InvalidSetting.unless(
-        words.isEmpty() || !words.get(0).isBlank(), field, "", "a program and its arguments");
+        words.isEmpty() || !words.getFirst().isBlank(), field, "", "a program and its arguments");
     for (String word : words) {
       InvalidSetting.unless(
           word.length() <= MAX_LENGTH && word.indexOf('\0') < 0,

@@ -112,10 +112,10 @@ public final class ConfigCheck {
     String path = System.getenv().getOrDefault("PATH", "");
     for (int i = 0; i < some.size(); i++) {
       List<String> words = command.apply(some.get(i));
-      if (!words.isEmpty() && ProcessGroup.find(words.get(0), path).isEmpty()) {
+      if (!words.isEmpty() && ProcessGroup.find(words.getFirst(), path).isEmpty()) {
         problems.add(
             "%s.%d: %s: no such command, or it may not be run: give its whole path"
-                .formatted(at, i, words.get(0)));
+                .formatted(at, i, words.getFirst()));
       }
     }
   }
@@ -151,7 +151,7 @@ public final class ConfigCheck {
 
   private static void addUnusable(String path, Supplier<String> secret, List<String> problems) {
     try {
-      var unused = secret.get();
+      var _ = secret.get();
     } catch (InvalidSetting unusable) {
       problems.add(path + unusable.getMessage());
     }
@@ -252,7 +252,7 @@ public final class ConfigCheck {
     }
     if (config.gossips() && !config.nodeName().isEmpty()) {
       try {
-        var unused = config.mesh(0, "");
+        var _ = config.mesh(0, "");
       } catch (IllegalArgumentException refused) {
         problems.add("memberlist: " + Printable.text(String.valueOf(refused.getMessage())));
       }

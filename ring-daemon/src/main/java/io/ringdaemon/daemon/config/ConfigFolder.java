@@ -97,7 +97,7 @@ public record ConfigFolder(Path path) {
                 "files not read",
                 "The daemon doesn't read %s%s."
                     .formatted(
-                        files.get(0),
+                        files.getFirst(),
                         files.size() > 1 ? " and " + (files.size() - 1) + " more" : ""),
                 "The options in such files have no effect.",
                 action));

@@ -70,7 +70,7 @@ public record ConfigSources(
   /** A sentence for each option of the main file that a file of the folder replaces. */
   public List<String> overrides(Map<String, String> environment) {
     List<Layer> layers = layers(environment);
-    Layer main = layers.get(0);
+    Layer main = layers.getFirst();
     Layer written = ConfigTree.join(layers);
     return main.values().stream()
         .filter(it -> !main.options().at(it).equals(written.options().at(it)))

@@ -110,7 +110,7 @@ public record DaemonUser(
     List<NeededFile> files = new ArrayList<>(NeededFile.of(config));
     List<String> become = become();
     List<Path> whole = read.stream().map(it -> it.toAbsolutePath().normalize()).toList();
-    if (!isStaged(whole.get(0), become)) {
+    if (!isStaged(whole.getFirst(), become)) {
       files.addAll(
           0, whole.stream().map(it -> new NeededFile("configuration", it, false)).toList());
     }
@@ -168,7 +168,7 @@ public record DaemonUser(
   /** The beginning of a command that runs as this user. */
   private List<String> become() throws IOException {
     List<String> all = new ArrayList<>(words(output("id", "-G", "--", name)));
-    String primary = group.isEmpty() ? all.get(0) : group;
+    String primary = group.isEmpty() ? all.getFirst() : group;
     all.addAll(groups);
     return List.of(
         "setpriv", "--reuid=" + name, "--regid=" + primary, "--groups=" + String.join(",", all));

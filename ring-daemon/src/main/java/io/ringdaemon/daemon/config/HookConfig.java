@@ -89,6 +89,8 @@ public record HookConfig(
 
   /** How logs, events and pages call the hook, without its secrets. */
   public String label() {
-    return !name.isEmpty() ? name : webhook.isEmpty() ? command.get(0) : Redaction.urls(webhook);
+    return !name.isEmpty()
+        ? name
+        : webhook.isEmpty() ? command.getFirst() : Redaction.urls(webhook);
   }
 }

@@ -79,7 +79,7 @@ record Layer(ObjectNode options, Origins origins, boolean appends) {
       at = at.putObject(name);
       pointer = pointer.appendProperty(name);
     }
-    String last = path.get(path.size() - 1);
+    String last = path.getLast();
     at.set(last, value);
     layer.origins.put(pointer.appendProperty(last), origin);
     return layer;

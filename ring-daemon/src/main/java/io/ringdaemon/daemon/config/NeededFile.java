@@ -52,7 +52,7 @@ record NeededFile(String option, Path path, boolean program) {
 
   private static void run(String option, Stream<List<String>> commands, List<NeededFile> all) {
     commands
-        .filter(words -> !words.isEmpty() && words.get(0).contains("/"))
-        .forEach(words -> all.add(new NeededFile(option, Path.of(words.get(0)), true)));
+        .filter(words -> !words.isEmpty() && words.getFirst().contains("/"))
+        .forEach(words -> all.add(new NeededFile(option, Path.of(words.getFirst()), true)));
   }
 }

@@ -40,7 +40,7 @@ public record NewAddress(String configured, String actual) {
         .filter(ip -> !canBind(ip))
         .map(NewAddress::inSameSubnet)
         .filter(found -> found.size() == 1)
-        .map(found -> new NewAddress(configured, found.get(0)));
+        .map(found -> new NewAddress(configured, found.getFirst()));
   }
 
   private static boolean canBind(InetAddress ip) {

@@ -65,7 +65,7 @@ public record RecommendedOption(
 
   /** The name of the block that it stands in; empty at the top of the file. */
   public String block() {
-    return path.size() > 1 ? path.get(0) : "";
+    return path.size() > 1 ? path.getFirst() : "";
   }
 
   /** As YAML, with a line for each level. */

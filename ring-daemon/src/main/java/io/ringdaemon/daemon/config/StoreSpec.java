@@ -45,7 +45,7 @@ public record StoreSpec(Store store, List<String> addresses) {
         sets.add(path + "etcd.endpoints=" + quoted(addresses));
       }
       if (store == Store.CONSUL && !addresses.isEmpty()) {
-        sets.add(path + "consul.host=" + addresses.get(0));
+        sets.add(path + "consul.host=" + addresses.getFirst());
       }
     }
     return sets;

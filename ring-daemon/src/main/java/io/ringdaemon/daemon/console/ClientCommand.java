@@ -172,7 +172,7 @@ public abstract class ClientCommand extends CliCommand {
     if (names.isEmpty()) {
       throw new ParameterException(commandLine(), "The daemon has no " + kind + "s yet.");
     }
-    return names.get(0);
+    return names.getFirst();
   }
 
   private String only(String kind, List<String> names) {

@@ -131,7 +131,7 @@ public final class DaemonOptions {
 
   static DaemonAddress find(DaemonFinder finder) {
     try {
-      return finder.find().get(0);
+      return finder.find().getFirst();
     } catch (IOException unusable) {
       throw new CommandFailure(ExitCode.USAGE, Failures.message(unusable));
     }

@@ -47,7 +47,7 @@ public final class Reserve {
   /** Takes the space again if it was freed, and the disk has room. A failure changes nothing. */
   void renew() {
     if (released) {
-      var unused =
+      var _ =
           dir.run(() -> {
             if (Files.getFileStore(file.getParent()).getUsableSpace() >= ROOM) {
               fill();
@@ -61,7 +61,7 @@ public final class Reserve {
   public void release() {
     if (!released) {
       released = true;
-      var unused = dir.delete(file);
+      var _ = dir.delete(file);
     }
   }
 

@@ -324,7 +324,7 @@ public final class ValueFile<V> {
     Supplier<V> latest = value;
     pausing = unsaved;
     if (latest != null && unsaved) {
-      var unused =
+      var _ =
           write(latest)
               .whenComplete((done, failed) ->
                   world

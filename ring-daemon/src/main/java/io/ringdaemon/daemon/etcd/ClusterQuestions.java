@@ -99,7 +99,7 @@ final class ClusterQuestions {
       reads++;
       EtcdGuard guard = using.get();
       long cluster = guard.trust().ids().own();
-      var unused =
+      var _ =
           guard
               .readRevision()
               .exceptionally(failure -> FAILED)

@@ -170,7 +170,7 @@ public final class EtcdClusters {
     Map<String, Saved> now = toSave();
     if (world.nanoTime() - savedAt >= SAVE_REVISION.toNanos()
         || now.entrySet().stream().anyMatch(it -> !onlyRose(it.getKey(), it.getValue()))) {
-      var unused = save();
+      var _ = save();
     }
   }
 

@@ -101,7 +101,7 @@ final class OpenAlarms {
             .toList();
     if (hasFailed || !lines.equals(saved)) {
       saved = lines;
-      var unused =
+      var _ =
           file.write(lines.stream().map(JsonMapper.shared()::writeValueAsString).toList())
               .whenComplete((done, failure) -> onWritten(Optional.ofNullable(failure)));
     }

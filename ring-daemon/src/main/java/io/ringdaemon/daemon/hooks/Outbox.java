@@ -85,7 +85,7 @@ final class Outbox {
     if (isSending || waiting.isEmpty() || now < dueAt()) {
       return List.of();
     }
-    HookConfig hook = waiting.get(0).hook;
+    HookConfig hook = waiting.getFirst().hook;
     int count = 1;
     while (count < waiting.size()
         && waiting.get(count).hook.format() == hook.format()
@@ -103,8 +103,8 @@ final class Outbox {
   }
 
   private long dueAt() {
-    Entry first = waiting.get(0);
-    long newest = waiting.get(waiting.size() - 1).added;
+    Entry first = waiting.getFirst();
+    long newest = waiting.getLast().added;
     return first.awaitsBurst
         ? Math.max(notBefore, Math.min(newest + BURST_GAP, first.added + MAX_BURST))
         : notBefore;

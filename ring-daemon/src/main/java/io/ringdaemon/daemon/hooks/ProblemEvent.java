@@ -82,7 +82,7 @@ record ProblemEvent(ObjectNode body, Map<String, String> environment) {
       NodeStatus node,
       String url) {
     List<ProblemReport> problems = message.problems();
-    ProblemReport first = problems.get(0);
+    ProblemReport first = problems.getFirst();
     String id =
         "%s/%d/%d/%s/%s/%s"
             .formatted(
@@ -136,7 +136,7 @@ record ProblemEvent(ObjectNode body, Map<String, String> environment) {
 
   /** With several problems, the effect and the action are those of the worst. */
   private static String starts(List<ProblemReport> problems) {
-    ProblemReport.Text first = problems.get(0).text();
+    ProblemReport.Text first = problems.getFirst().text();
     String label = first.level().word();
     if (problems.size() == 1) {
       return fitted(label + ": " + first.what(), first.effect(), first.action());
@@ -152,7 +152,7 @@ record ProblemEvent(ObjectNode body, Map<String, String> environment) {
   }
 
   private static String whatAll(List<ProblemReport> alike) {
-    String what = alike.get(0).text().what();
+    String what = alike.getFirst().text().what();
     return alike.size() == 1
         ? what
         : "%s The same for %s.".formatted(what, subjects(alike.subList(1, alike.size())));
@@ -183,9 +183,9 @@ record ProblemEvent(ObjectNode body, Map<String, String> environment) {
   private static String end(EndReason reason, List<ProblemReport> problems, Snapshot now) {
     String which =
         grouped(problems, it -> it.finding().code()).stream()
-            .map(same -> same.get(0).finding().code().word() + " of " + subjects(same))
+            .map(same -> same.getFirst().finding().code().word() + " of " + subjects(same))
             .collect(Collectors.joining("; "));
-    String was = problems.size() == 1 ? " It was: " + problems.get(0).text().what() : "";
+    String was = problems.size() == 1 ? " It was: " + problems.getFirst().text().what() : "";
     return switch (reason) {
       case REPAIRED ->
           problems.size() == 1

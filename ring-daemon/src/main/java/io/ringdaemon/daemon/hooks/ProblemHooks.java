@@ -99,7 +99,7 @@ public final class ProblemHooks implements Feature {
   public void watch(Service daemon) {
     Runnable check =
         TaskFailures.OFF_THE_LOOP.guarded("the hooks of on_problem", () -> check(daemon));
-    var unused =
+    var _ =
         PeriodicTask.startOnBeat(
             world.loop(),
             INTERVAL,

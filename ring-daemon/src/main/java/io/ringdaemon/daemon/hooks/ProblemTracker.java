@@ -273,7 +273,7 @@ final class ProblemTracker {
     }
     boolean isLastOfBurst = debt.compareTo(PACE.multipliedBy(BURST - 2)) > 0;
     List<Alarm> sent = due.size() > MAX_SEPARATE || isLastOfBurst ? due : due.subList(0, 1);
-    Alarm first = sent.get(0);
+    Alarm first = sent.getFirst();
     boolean ended = !first.isListed;
     return Optional.of(
         new Message(

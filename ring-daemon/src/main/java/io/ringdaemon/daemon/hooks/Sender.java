@@ -95,14 +95,14 @@ final class Sender {
   }
 
   private void post(Outbox outbox, List<Outbox.Entry> entries) {
-    HookConfig hook = entries.get(0).hook();
+    HookConfig hook = entries.getFirst().hook();
     Webhook request = Webhook.of(hook, Outbox.events(entries));
     CompletableFuture<HttpCall.Ended> call = start(request, hook.timeout());
-    var unused =
+    var _ =
         CompletableFuture.allOf(
                 entries.stream().map(Outbox.Entry::result).toArray(CompletableFuture<?>[]::new))
             .whenComplete((done, withdrawn) -> call.cancel(true));
-    unused =
+    var _ =
         call.thenApply(answer -> request.result(answer, clock.instant()))
             .exceptionally(cancelled -> new Result(Result.Kind.CUT_SHORT, ""))
             .thenAccept(result -> {

@@ -73,7 +73,8 @@ record Webhook(Optional<Chat> chat, HttpUrl url, String body) {
   static Webhook of(HookConfig hook, List<ObjectNode> events) {
     HttpUrl url = HttpUrl.of(URI.create(hook.webhook()));
     Optional<Chat> chat = Chat.of(hook);
-    ObjectNode body = chat.map(it -> message(it, events)).orElseGet(() -> fields(events.get(0)));
+    ObjectNode body =
+        chat.map(it -> message(it, events)).orElseGet(() -> fields(events.getFirst()));
     return new Webhook(
         chat, chat.equals(Optional.of(Chat.DISCORD)) ? confirmed(url) : url, body.toString());
   }
@@ -106,7 +107,7 @@ record Webhook(Optional<Chat> chat, HttpUrl url, String body) {
   }
 
   private static ObjectNode workflowFields(List<ObjectNode> events) {
-    ObjectNode first = fields(events.get(0));
+    ObjectNode first = fields(events.getFirst());
     if (events.size() > 1) {
       first.putArray("events").addAll(events.stream().map(Webhook::fields).toList());
     }

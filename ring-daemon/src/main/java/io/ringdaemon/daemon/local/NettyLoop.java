@@ -53,7 +53,7 @@ public final class NettyLoop implements IoLoop, WorkQueue.Owner {
 
   private void beat() {
     lastBeat = nanoTime();
-    var unused = onBeat(BEAT, this::beat);
+    var _ = onBeat(BEAT, this::beat);
   }
 
   @Override
@@ -133,6 +133,6 @@ public final class NettyLoop implements IoLoop, WorkQueue.Owner {
 
   /** Ends the thread; what is planned never runs. */
   public void stop() {
-    var unused = executor.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    var _ = executor.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 }

@@ -78,7 +78,7 @@ public interface Threads {
       CompletableFuture<T> stage, Duration limit, Runnable action) {
     if (!stage.isDone()) {
       Future<?> timer = after(limit, action);
-      var unused = stage.whenComplete((result, failure) -> timer.cancel(false));
+      var _ = stage.whenComplete((result, failure) -> timer.cancel(false));
     }
     return stage;
   }

@@ -100,7 +100,7 @@ public record Gossip(PeerMesh mesh, GossipKvStore store) {
                 "New seeds are used only after a restart, because they may belong to another cluster. seeds={0}",
                 String.join(",", added));
           } else {
-            var unused = mesh.join(added);
+            var _ = mesh.join(added);
           }
         });
   }

@@ -227,7 +227,7 @@ public final class StorePeers {
   }
 
   private void call(Dialer.Target target) {
-    var unused =
+    var _ =
         node.mesh()
             .contact(target.address(), target.node())
             .thenAccept(result -> calls.put(target.address(), result.reason()));
@@ -240,7 +240,7 @@ public final class StorePeers {
     if (!sources.isEmpty() && now - nextExchange >= 0) { // also for news of who is dead
       nextExchange = now + EXCHANGE_PAUSE.toNanos();
       NodeLife source = sources.get(world.chance().nextInt(sources.size())).node();
-      var unused = node.gossip().exchange(source).thenRun(() -> synced = true);
+      var _ = node.gossip().exchange(source).thenRun(() -> synced = true);
     }
     List<String> observers =
         targets.stream()
@@ -351,7 +351,7 @@ public final class StorePeers {
   }
 
   private Finding outOfReach(List<String> nodes, Map<String, Entry> entries) {
-    String first = nodes.get(0);
+    String first = nodes.getFirst();
     Optional<String> address = Optional.ofNullable(entries.get(first)).map(Entry::address);
     String cause =
         address.map(it -> "is at " + it + lastFailure(it)).orElse("has no address in the store");

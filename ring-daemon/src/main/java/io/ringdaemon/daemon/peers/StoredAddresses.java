@@ -92,7 +92,7 @@ final class StoredAddresses {
   StoredAddresses(RemoteKvStore store, String ringKey, long now) {
     this.map = store.mapOfHosts(ringKey + "/gossip/", CODEC, MAX_MEMORY);
     this.nextWrite = now;
-    var unused = map.watch(changes -> changes.forEach(this::onChange));
+    var _ = map.watch(changes -> changes.forEach(this::onChange));
   }
 
   private void onChange(String node, Optional<Entry> entry) {
@@ -115,7 +115,7 @@ final class StoredAddresses {
   void publish(String self, Entry own, long now) {
     if (!own.equals(entries.get(self)) && now - nextWrite >= 0) {
       nextWrite = now + WRITE_PAUSE.toNanos();
-      var unused =
+      var _ =
           map.change(self, held -> Optional.of(own).filter(it -> !held.equals(Optional.of(it))));
     }
   }
@@ -124,7 +124,7 @@ final class StoredAddresses {
    * Writes for a peer that it can't use the store. It undoes that when it next publishes its key.
    */
   void markWithoutStore(Peer peer) {
-    var unused =
+    var _ =
         map.change(
             peer.id().name(),
             held ->
@@ -156,7 +156,7 @@ final class StoredAddresses {
 
   private void remove(String node) {
     removals++;
-    var unused =
+    var _ =
         map.remove(node)
             .whenComplete((done, failure) -> {
               removals--;

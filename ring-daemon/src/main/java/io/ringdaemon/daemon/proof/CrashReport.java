@@ -26,7 +26,7 @@ public record CrashReport(String subject, Supplier<CompletionStage<Boolean>> att
   /** Runs a task on {@code executor} after a pause. */
   public static BiConsumer<Duration, Runnable> timer(ScheduledExecutorService executor) {
     return (pause, task) -> {
-      var unused = executor.schedule(task, pause.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = executor.schedule(task, pause.toMillis(), TimeUnit.MILLISECONDS);
     };
   }
 
@@ -37,7 +37,7 @@ public record CrashReport(String subject, Supplier<CompletionStage<Boolean>> att
 
   private void send(BiConsumer<Duration, Runnable> timer, int number) {
     String shown = Printable.text(subject);
-    var unused =
+    var _ =
         CompletableFuture.completedStage(attempt)
             .thenCompose(Supplier::get)
             .exceptionally(noLeader -> false)

@@ -53,7 +53,7 @@ final class Fingerprints {
   }
 
   private static String shown(HookConfig hook) {
-    return hook.name() + ":" + (hook.command().isEmpty() ? "webhook" : hook.command().get(0));
+    return hook.name() + ":" + (hook.command().isEmpty() ? "webhook" : hook.command().getFirst());
   }
 
   /** Small enough for JSON. */

@@ -62,7 +62,7 @@ public final class LongPolls<S, T> {
     waiting.computeIfAbsent(subject, any -> ConcurrentHashMap.newKeySet(2)).add(answer);
     ScheduledFuture<?> timer =
         answers.schedule(() -> expire(subject, answer), wait.toNanos(), TimeUnit.NANOSECONDS);
-    var unused =
+    var _ =
         answer.whenComplete((done, cancelled) -> {
           timer.cancel(false);
           if (cancelled != null) {

@@ -60,7 +60,7 @@ public final class PartitionsFile {
   /** Restores the partitions once the instances are known, and only then starts the member. */
   void restoreAndStart(PartitionMember member) {
     Duration wait = age.isOld(world.now()) ? CopyAge.WAIT_FOR_PEERS : Duration.ZERO;
-    var unused =
+    var _ =
         member
             .instances()
             .whenLoaded()
@@ -71,7 +71,7 @@ public final class PartitionsFile {
     if (stopped) {
       return;
     }
-    var unused =
+    var _ =
         store
             .store()
             .cas(key, held -> restored(held, member))

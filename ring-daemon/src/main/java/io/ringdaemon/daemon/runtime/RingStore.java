@@ -299,7 +299,7 @@ public record RingStore(
             ring);
         return;
       }
-      var unused =
+      var _ =
           multi
               .use(Stores.settings(next))
               .exceptionally(failure -> {

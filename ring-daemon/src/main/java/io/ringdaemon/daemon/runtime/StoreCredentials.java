@@ -90,7 +90,7 @@ public final class StoreCredentials {
             new WatchedFiles.Content<>(
                 source, backend, secret.get().equals(secretInUse) ? stamp : ""));
     watched.add(files);
-    var unused =
+    var _ =
         checks.scheduleWithFixedDelay(
             TaskFailures.OFF_THE_LOOP.guarded("the check of a store's files", files::check),
             PERIOD_SECONDS,

@@ -227,7 +227,7 @@ record ClusterStore(
     lines.add(
         isEtcd()
             ? "        endpoints: " + NodeSetup.list(address.addresses())
-            : "        host: " + quoted(address.addresses().get(0)));
+            : "        host: " + quoted(address.addresses().getFirst()));
     access.forEach((setting, text) -> {
       String value = quoted(setting.file.isEmpty() ? text : dir.resolve(setting.file));
       lines.add("        " + setting.option + ": " + (setting == Access.TLS ? true : value));

@@ -35,7 +35,7 @@ record HostAddresses(HostNetwork network, Set<InetAddress> temporary) {
     List<String> hosts = given.stream().map(host -> parse("--hosts", host)).toList();
     List<Address> all = new ArrayList<>();
     for (String host : hosts) {
-      Address address = lookUp(host).get(0);
+      Address address = lookUp(host).getFirst();
       if (all.contains(address)) {
         throw wrong("--hosts has " + address + " twice.");
       }
@@ -65,10 +65,10 @@ record HostAddresses(HostNetwork network, Set<InetAddress> temporary) {
     if (found.isEmpty()) {
       throw wrong("Unknown host \"%s\". Give %s its IP address.".formatted(written.host(), option));
     }
-    if (!found.get(0).dialable()) {
+    if (!found.getFirst().dialable()) {
       throw wrong(invalid);
     }
-    return written.hasName() ? written.toString() : found.get(0).toString();
+    return written.hasName() ? written.toString() : found.getFirst().toString();
   }
 
   static HostPort written(String text, int defaultPort) {
@@ -172,7 +172,8 @@ record HostAddresses(HostNetwork network, Set<InetAddress> temporary) {
       throw wrong(
           "Give --address the address at which other hosts reach this one. " + ownAddresses());
     }
-    return Address.of(all.isEmpty() ? InetAddress.getLoopbackAddress() : all.get(0), GOSSIP_PORT);
+    return Address.of(
+        all.isEmpty() ? InetAddress.getLoopbackAddress() : all.getFirst(), GOSSIP_PORT);
   }
 
   private Address given(String text, List<String> hosts, boolean joining) {
@@ -183,7 +184,7 @@ record HostAddresses(HostNetwork network, Set<InetAddress> temporary) {
             .orElseThrow(() ->
                 wrong(
                     "%s isn't an address of this host. %s Behind NAT, give its public address."
-                        .formatted(lookUp(host).get(0).host(), ownAddresses())));
+                        .formatted(lookUp(host).getFirst().host(), ownAddresses())));
     if (!joining && hosts.stream().noneMatch(listed -> standsFor(listed, address))) {
       throw wrong("--address must be one of --hosts, and " + address + " isn't.");
     }
@@ -197,7 +198,7 @@ record HostAddresses(HostNetwork network, Set<InetAddress> temporary) {
       throw wrong("This host has several of the addresses " + own + ". Choose one with --address.");
     }
     if (own.size() == 1) {
-      return own.get(0);
+      return own.getFirst();
     }
     if (!joining) {
       throw wrong(

@@ -63,7 +63,7 @@ record HostCertificate(Path dir, List<String> names, InetAddress address) {
   }
 
   private X509Certificate present() {
-    return PemFile.certificates(dir.resolve(FILE)).get(0);
+    return PemFile.certificates(dir.resolve(FILE)).getFirst();
   }
 
   private boolean fits(Instant now) {

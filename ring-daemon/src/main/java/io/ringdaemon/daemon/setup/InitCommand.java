@@ -245,7 +245,7 @@ public final class InitCommand extends CliCommand {
           .overrides(Map.of())
           .forEach(this::warn);
     } catch (ConfigException broken) {
-      warn(broken.problems().get(0));
+      warn(broken.problems().getFirst());
     }
   }
 
@@ -447,7 +447,7 @@ public final class InitCommand extends CliCommand {
         throw TrialJoin.notYet("Tried " + others + ".");
       }
     } else if (replies.stream().allMatch(reply -> reply.lacks(node.cluster().secrets().key()))) {
-      throw TrialJoin.otherKey(replies.get(0).address().toString());
+      throw TrialJoin.otherKey(replies.getFirst().address().toString());
     }
   }
 

@@ -64,7 +64,7 @@ final class Interruption {
   }
 
   void pause(Duration time) {
-    var unused = await(time, () -> false);
+    var _ = await(time, () -> false);
   }
 
   /** Whether {@code condition} came true within {@code limit}. */

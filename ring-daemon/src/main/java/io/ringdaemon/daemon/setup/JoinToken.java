@@ -216,7 +216,7 @@ public record JoinToken(
     for (int at = 0; at < fields.length(); at += FIELDS_PER_LINE) {
       parts.add(fields.substring(at, Math.min(fields.length(), at + FIELDS_PER_LINE)));
     }
-    parts.set(0, "lines=" + parts.size() + " " + parts.get(0));
+    parts.set(0, "lines=" + parts.size() + " " + parts.getFirst());
     return String.join("\n", parts.stream().map(JoinToken::wrap).toList());
   }
 

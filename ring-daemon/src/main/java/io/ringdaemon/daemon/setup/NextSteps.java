@@ -117,7 +117,7 @@ record NextSteps(NodeSetup node, boolean isService, PrintWriter out) {
   static String fingerprint(Path dir) {
     Path file = dir.resolve(HostCertificate.FILE);
     try {
-      return SetupFiles.sha256(PemFile.certificates(file).get(0).getEncoded())
+      return SetupFiles.sha256(PemFile.certificates(file).getFirst().getEncoded())
           .toUpperCase(Locale.ROOT);
     } catch (CertificateEncodingException | IllegalArgumentException unusable) {
       return "unknown, because of " + unusable.getMessage();

@@ -80,7 +80,7 @@ final class Rotation {
 
   private void accept(JoinToken.Secrets next) throws IOException {
     SecretFiles both = present.accepting(token.secrets(), next);
-    var unused = KeyRing.parse(dir.resolve(NodeSetup.KEYS), both.keys()); // there may be too many
+    var _ = KeyRing.parse(dir.resolve(NodeSetup.KEYS), both.keys()); // there may be too many
     try {
       files.write(both.entries());
       awaitKeys(reply -> !reply.lacks(next.key()));

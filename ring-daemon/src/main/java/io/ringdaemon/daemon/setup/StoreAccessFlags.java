@@ -89,7 +89,7 @@ public final class StoreAccessFlags {
     Map<String, String> options = new LinkedHashMap<>();
     options.put(
         isEtcd ? "endpoints" : "host",
-        isEtcd ? NodeSetup.list(address.addresses()) : quoted(address.addresses().get(0)));
+        isEtcd ? NodeSetup.list(address.addresses()) : quoted(address.addresses().getFirst()));
     options.put("tls_enabled", String.valueOf(usesTls()));
     Map.of(
             "tls_ca_path",

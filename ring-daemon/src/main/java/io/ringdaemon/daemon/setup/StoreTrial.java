@@ -136,7 +136,7 @@ final class StoreTrial {
       RingStore member = open(address, store.key());
       reads.put(member, start(() -> backend(member).read(store.key())));
     }
-    var unused =
+    var _ =
         interruption.await(
             STEP_TIMEOUT, () -> reads.values().stream().allMatch(CompletableFuture::isDone));
     reads.forEach((member, read) -> {
@@ -148,9 +148,9 @@ final class StoreTrial {
       }
     });
     if (working.isEmpty() || (!joining && !failures.isEmpty())) {
-      throw failures.get(0);
+      throw failures.getFirst();
     }
-    RingStore ring = working.get(0);
+    RingStore ring = working.getFirst();
     String below = store.key() + "/";
     String own = "init-" + HexFormat.of().toHexDigits(world.chance().nextLong());
     tryWrite(ring, store.key());
@@ -195,7 +195,7 @@ final class StoreTrial {
 
   private void tryWrite(RingStore ring, String key) {
     interruption.check();
-    var unused =
+    var _ =
         call(
             ring,
             "write " + key,

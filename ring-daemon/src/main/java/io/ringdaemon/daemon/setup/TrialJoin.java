@@ -131,7 +131,7 @@ final class TrialJoin implements Mesh.Listener {
         })) {
       return Optional.empty();
     }
-    var unused = interruption.await(PAUSE, () -> answers.size() >= callers.size());
+    var _ = interruption.await(PAUSE, () -> answers.size() >= callers.size());
     if (answers.values().stream().map(it -> Set.copyOf(it.voters())).distinct().count() > 1) {
       throw refused(
           answers.entrySet().stream()

@@ -170,7 +170,7 @@ public final class LostTables implements Feature {
       }
     } else if (losses.removeIf(loss -> loss.id().equals(id))) {
       repairs.add(id);
-      var unused = savedRepairs.write(repairs); // if it fails, the next start asks again
+      var _ = savedRepairs.write(repairs); // if it fails, the next start asks again
     }
   }
 

@@ -52,7 +52,7 @@ public final class Deaths implements Feature {
       }
     }
     deaths.removeIf(it -> it.isBefore(now.minus(WINDOW)) || it.isAfter(now));
-    var unused = save(RUNNING);
+    var _ = save(RUNNING);
   }
 
   private CompletionStage<Void> save(String state) {
@@ -65,7 +65,7 @@ public final class Deaths implements Feature {
 
   @Override
   public Optional<Summary> summary() {
-    if (deaths.size() < LIMIT || deaths.get(deaths.size() - 1).plus(STEADY).isBefore(world.now())) {
+    if (deaths.size() < LIMIT || deaths.getLast().plus(STEADY).isBefore(world.now())) {
       return Optional.empty();
     }
     Finding finding =

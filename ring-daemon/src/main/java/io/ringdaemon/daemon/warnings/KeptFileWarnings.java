@@ -39,7 +39,7 @@ public final class KeptFileWarnings implements Feature {
     if (dir.kept().isIdle()) {
       loop.onBeat(INTERVAL, this::check);
     } else {
-      var unused =
+      var _ =
           dir.checkKeptFiles().whenComplete((done, failure) -> loop.onBeat(INTERVAL, this::check));
     }
   }

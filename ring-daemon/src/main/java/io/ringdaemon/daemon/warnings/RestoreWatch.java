@@ -178,7 +178,7 @@ final class RestoreWatch {
   }
 
   private void load(List<String> lines) {
-    String[] place = lines.isEmpty() ? new String[0] : lines.get(0).split(" ", -1);
+    String[] place = lines.isEmpty() ? new String[0] : lines.getFirst().split(" ", -1);
     if (place.length < 3 || !place[1].equals(encode(key))) {
       return;
     }

@@ -62,7 +62,7 @@ public final class RivalLeaders implements Feature {
     this.rings = rings;
     others.receive(TOPIC, this::onLeader);
     if (!rings.isEmpty()) {
-      var unused = PeriodicTask.startOnBeat(world.loop(), INTERVAL, this::check);
+      var _ = PeriodicTask.startOnBeat(world.loop(), INTERVAL, this::check);
     }
   }
 
@@ -88,7 +88,7 @@ public final class RivalLeaders implements Feature {
 
   private void onLeader(NodeLife from, List<String> words) {
     long now = world.nanoTime();
-    List<String> keys = OtherDaemons.split(words.get(0));
+    List<String> keys = OtherDaemons.split(words.getFirst());
     for (Watched ring : rings) {
       if (keys.contains(ring.key) && ring.leads.getAsBoolean()) {
         Rival known = rivals.getOrDefault(ring.name, new Rival(from, now, now));

@@ -61,7 +61,7 @@ public final class StoreWarnings implements Feature {
     CheckedLines file =
         new CheckedLines(node.dataDir(), node.dataDir().resolve(ring.ring() + ".seen"));
     if (!(ring.store() instanceof RemoteKvStore store)) {
-      var unused = node.dataDir().delete(file.file()); // the ring has moved, or is moving
+      var _ = node.dataDir().delete(file.file()); // the ring has moved, or is moving
       return;
     }
     notes.add(

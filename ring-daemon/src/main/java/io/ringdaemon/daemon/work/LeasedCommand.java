@@ -240,7 +240,7 @@ public final class LeasedCommand implements AutoCloseable {
             searchAfter(Collections.min(List.of(pause.multipliedBy(2), MAX_SEARCH_PAUSE)));
           }
         };
-    var unused = SEARCHES.schedule(search, pause.toMillis(), TimeUnit.MILLISECONDS);
+    var _ = SEARCHES.schedule(search, pause.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** The named pipes that leased.sh finds decide what becomes of the command's output. */
@@ -360,7 +360,7 @@ public final class LeasedCommand implements AutoCloseable {
    * line of its standard error. Empty if there is none, or if that goes to a terminal directly.
    */
   public String lastError() {
-    var unused = streams.output.text(LAST_OUTPUT);
+    var _ = streams.output.text(LAST_OUTPUT);
     return ErrorTail.lastLine(streams.errors.text(LAST_OUTPUT));
   }
 

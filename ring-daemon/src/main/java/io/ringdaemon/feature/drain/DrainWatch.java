@@ -121,7 +121,7 @@ final class DrainWatch {
       storeStops = Optional.empty();
       return progress;
     }
-    var unused = stores.check().thenAccept(it -> storeStops = Optional.of(it.stops()));
+    var _ = stores.check().thenAccept(it -> storeStops = Optional.of(it.stops()));
     return storeStops
         .map(Progress::givenUp)
         .orElse(

@@ -62,14 +62,14 @@ final class Maintenance {
     this.questions =
         new NumberedQuestions(node.world(), gossip.store().courier(), "maintenance", this::witness);
     if (isGossiped() && !saved.isEmpty()) {
-      var unused = merge(saved);
+      var _ = merge(saved);
     }
     store.watch(
         key,
         value -> {
           if (!value.equals(known) && !(isGossiped() && value.isEmpty())) {
             known = value;
-            var unused = save();
+            var _ = save();
           }
         });
   }
@@ -120,7 +120,7 @@ final class Maintenance {
         .forEach((host, left) -> {
           if (mesh.peers().stream()
               .anyMatch(it -> it.state().reachable() && it.id().life() > left.toEpochMilli())) {
-            var unused = end(host);
+            var _ = end(host);
           }
         });
   }

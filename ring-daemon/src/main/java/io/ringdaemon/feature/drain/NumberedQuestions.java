@@ -50,7 +50,7 @@ final class NumberedQuestions {
           long number = ByteBuffer.wrap(message).getLong(1);
           byte[] body = Arrays.copyOfRange(message, HEAD, message.length);
           if (message[0] == 'Q') {
-            var unused = answerer.apply(body).thenAccept(answer -> send(from, 'A', number, answer));
+            var _ = answerer.apply(body).thenAccept(answer -> send(from, 'A', number, answer));
           } else {
             open.onAnswer(number, from, body);
           }

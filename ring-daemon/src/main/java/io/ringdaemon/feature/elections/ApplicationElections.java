@@ -122,7 +122,7 @@ public final class ApplicationElections implements Feature, SnapshotSource {
   }
 
   private Response one(Request request, DaemonState state) {
-    var unused = ringOfApplications(request, state);
+    var _ = ringOfApplications(request, state);
     PoolRing ring = source.get();
     return ElectionReports.one(
         ApplicationElection.of(ring, ring.named(candidates.about(request).getPool())),
@@ -167,8 +167,7 @@ public final class ApplicationElections implements Feature, SnapshotSource {
 
   private CompletionStage<Response> remove(Request request) {
     PoolRequest.Builder removal = candidates.about(request).setRemove(true);
-    var unused =
-        source.get().named(removal.getPool()); // the leader's refusal would speak of a pool
+    var _ = source.get().named(removal.getPool()); // the leader's refusal would speak of a pool
     return candidates.submit(removal, done -> Response.empty(204));
   }
 

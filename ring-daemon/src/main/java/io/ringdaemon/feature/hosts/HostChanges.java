@@ -281,7 +281,7 @@ public final class HostChanges implements Feature {
       return Response.problem(
               409,
               "This host is a voter of the ring %s. First replace it with \"ring-daemon voters\"."
-                  .formatted(votingIn.get(0)))
+                  .formatted(votingIn.getFirst()))
           .now();
     }
     return retire

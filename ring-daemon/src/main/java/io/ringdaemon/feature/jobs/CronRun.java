@@ -57,7 +57,7 @@ record CronRun(JobClient job, LeasedWork work, boolean byHand, Duration maxTime)
 
   private void renew() {
     try {
-      var unused = job.renew(/* isStarting= */ false);
+      var _ = job.renew(/* isStarting= */ false);
     } catch (CommandFailure unheard) {
       // the run counts as lost until a renewal arrives
     }

@@ -479,7 +479,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, Supplier<Stri
         });
     JobRequest asked = request.build();
     if (!JobTickets.of(asked).isEnd()) {
-      var unused = response.whenComplete((sent, clientGone) -> result.cancel(false));
+      var _ = response.whenComplete((sent, clientGone) -> result.cancel(false));
     }
     enqueue(asked, wait, result);
     return response;

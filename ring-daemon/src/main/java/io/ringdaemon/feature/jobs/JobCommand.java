@@ -194,7 +194,7 @@ public final class JobCommand extends CliCommand {
    */
   private void requireProgram(String terms) {
     try {
-      LeasedWork.requireProgram(command.get(0));
+      LeasedWork.requireProgram(command.getFirst());
     } catch (CommandFailure missing) {
       if (!Prompt.errorsGoToTerminal()) {
         report(missing, terms);

@@ -109,7 +109,7 @@ final class JobErrors {
         JobErrorMessage.newBuilder()
             .setId(id)
             .setAsk(JobError.newBuilder().setName(job.name()).setHolder(run.getHolder()));
-    var unused =
+    var _ =
         asked
             .ask(id, () -> send(host.get(), question), (from, answer) -> text.complete(answer))
             .thenRun(() -> text.completeExceptionally(elsewhere(job, run, "doesn't answer")));

@@ -79,7 +79,7 @@ final class JobHooks {
     try {
       begun = step.get();
     } finally { // the loop reports an exception
-      var unused =
+      var _ =
           begun.whenComplete((achieved, failure) ->
               world
                   .loop()

@@ -62,7 +62,7 @@ record JobRings(
     List<RingRuntime> idle = new CopyOnWriteArrayList<>();
     node.config().jobRing().map(all::get).ifPresent(it -> rings.add(JobRing.start(node, it)));
     List<String> others =
-        all.keySet().stream().filter(it -> !it.equals(rings.get(0).name())).toList();
+        all.keySet().stream().filter(it -> !it.equals(rings.getFirst().name())).toList();
     all.forEach((name, ring) -> {
       boolean displaced = all.containsKey("jobs") && others.indexOf(name) == 0;
       if (others.contains(name) && JobRing.takesPart(ring.member())) {
@@ -133,7 +133,7 @@ record JobRings(
                     used.complete(null);
                   }
                 });
-    var unused =
+    var _ =
         used.thenRun(() -> courier.ifPresent(it -> it.stopReceiving(topic)))
             .thenApplyAsync(
                 done -> JobRing.start(node, runtime), node.threads().each("start-tables"))
@@ -161,7 +161,7 @@ record JobRings(
                   stored -> {
                     if (left.contains(jobs) && jobs.isCoveredBy(stored)) {
                       left.remove(jobs);
-                      var unused = node.dataDir().delete(jobs.file());
+                      var _ = node.dataDir().delete(jobs.file());
                     }
                   });
         }
@@ -210,14 +210,14 @@ record JobRings(
 
   /** Earlier versions began a job again in the first ring, so its entry there counts. */
   private JobRing ringOf(String name, Function<JobRing, JobTable> tables) {
-    Job first = tables.apply(rings.get(0)).job(name);
+    Job first = tables.apply(rings.getFirst()).job(name);
     for (JobRing ring : rings) {
       Job job = tables.apply(ring).job(name);
       if (first.getRemoved() && !job.getRemoved() && job.getIndex() > first.getIndex()) {
         return ring;
       }
     }
-    return rings.get(0);
+    return rings.getFirst();
   }
 
   /**
@@ -247,8 +247,8 @@ record JobRings(
       return;
     }
     CompletableFuture<JobResult> first = new CompletableFuture<>();
-    members.get(0).submit(request, wait, first);
-    var unused =
+    members.getFirst().submit(request, wait, first);
+    var _ =
         first.whenComplete((result, failure) -> {
           if (failure != null) {
             answer.completeExceptionally(failure);
@@ -270,7 +270,7 @@ record JobRings(
     Job job = known(ring).job(request.getName());
     boolean begins = request.getVerb() == JobRequest.Verb.BEGIN;
     return ((rings.size() + idle.size() > 1 || refusesNewJobs) && job.getRemoved())
-        || (begins && (!ring.equals(rings.get(0)) || leftBehind(job).isPresent()));
+        || (begins && (!ring.equals(rings.getFirst()) || leftBehind(job).isPresent()));
   }
 
   private Optional<LeftJobs> leftBehind(Job stored) {
@@ -290,7 +290,7 @@ record JobRings(
     boolean isNew = rings.stream().allMatch(it -> known(it).job(request.getName()).getRemoved());
     Stream<CompletableFuture<?>> absent =
         idle.stream().filter(any -> isNew).map(it -> lacks(it, request.getName()));
-    var unused =
+    var _ =
         CompletableFuture.allOf(
                 Stream.concat(tables.stream(), absent).toArray(CompletableFuture<?>[]::new))
             .whenComplete((done, failure) -> {

@@ -99,7 +99,7 @@ enum JobTrouble {
             jobs.size() + " " + adjective,
             "%s: %s.".formatted(heading(adjective), names(jobs, JobView::name)),
             effect(jobs),
-            action("ring-daemon jobs " + jobs.get(0).name()))
+            action("ring-daemon jobs " + jobs.getFirst().name()))
         .about(jobs.stream().map(JobTrouble::lostOn).toList())
         .ofKind(adjective)
         .stoppingWorkIf(isServiceDown || code == ProblemCode.JOB_OVERDUE);

@@ -52,7 +52,7 @@ final class Offers {
     } else {
       Service service = services.computeIfAbsent(job, any -> new Service());
       service.waiting++;
-      var unused = response.whenComplete((answer, failure) -> onAnswer(service, failure));
+      var _ = response.whenComplete((answer, failure) -> onAnswer(service, failure));
     }
     return response;
   }
@@ -69,7 +69,7 @@ final class Offers {
   CompletionStage<Response> onRenewal(Request request, CompletionStage<Response> response) {
     if (!request.query().has("every")) {
       boolean hasPassedCheck = !JobApi.flag(request.query(), "starting");
-      var unused = response.thenRun(() -> onRenewed(request.pathParam("job"), hasPassedCheck));
+      var _ = response.thenRun(() -> onRenewed(request.pathParam("job"), hasPassedCheck));
     }
     return response;
   }

@@ -75,7 +75,7 @@ public final class RefusedJobs {
       public CompletionStage<Response> handle(Request request) {
         CompletionStage<Response> answer = routes.handle(request);
         if (request.method().equals("POST")) {
-          var unused =
+          var _ =
               answer.thenAccept(response -> {
                 JsonNode problem = problemIn(response);
                 if (!problem.has("user")) { // without accounts, a warning names the user

@@ -99,7 +99,7 @@ record TimerSchedule(Duration shortest, Duration longest) {
       throw new CommandFailure(
           ExitCode.NO,
           "Can't read the timer with %s: %s. Use --every instead."
-              .formatted(command.get(0), failed.getMessage()));
+              .formatted(command.getFirst(), failed.getMessage()));
     }
   }
 }

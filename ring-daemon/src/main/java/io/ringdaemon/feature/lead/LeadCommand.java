@@ -70,7 +70,7 @@ public final class LeadCommand extends CliCommand {
   @Override
   public Integer call() {
     Optional<Duration> limit = timeout.map(LeadCommand::duration);
-    LeasedWork.requireProgram(command.get(0));
+    LeasedWork.requireProgram(command.getFirst());
     var leases = new LeaseClient(daemon.client(ticker()), ring);
     return new LeadLoop(leases, command, once, limit, err(), ticker()).run();
   }

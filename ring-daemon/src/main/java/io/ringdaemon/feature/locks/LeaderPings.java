@@ -37,7 +37,7 @@ final class LeaderPings {
       return;
     }
     pinging = true;
-    var unused =
+    var _ =
         ping.get()
             .whenComplete((result, failure) -> {
               pinging = false;

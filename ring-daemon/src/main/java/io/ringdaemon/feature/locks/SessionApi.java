@@ -55,7 +55,7 @@ final class SessionApi {
         .submit(request, new LockCommand.CreateSession(id, session))
         .thenApply(result -> {
           if (!result.done()) {
-            throw new HttpProblem(500, "apply failed: " + result.failures().get(0).text());
+            throw new HttpProblem(500, "apply failed: " + result.failures().getFirst().text());
           }
           return ConsulJson.response(request, 200, Map.of("ID", id));
         });
@@ -105,7 +105,7 @@ final class SessionApi {
     if (found.isEmpty()) {
       throw new HttpProblem(500, "apply failed: Missing node registration");
     }
-    return found.contains(name) ? name : found.get(0);
+    return found.contains(name) ? name : found.getFirst();
   }
 
   private static HttpProblem undecodable(String why) {
@@ -199,8 +199,8 @@ final class SessionApi {
         .thenApply(result ->
             result.done()
                 ? ConsulJson.response(
-                    request, 200, List.of(ConsulJson.session(result.results().get(0))))
-                : Response.text(404, result.failures().get(0).text()));
+                    request, 200, List.of(ConsulJson.session(result.results().getFirst())))
+                : Response.text(404, result.failures().getFirst().text()));
   }
 
   CompletionStage<Response> info(Request request) {

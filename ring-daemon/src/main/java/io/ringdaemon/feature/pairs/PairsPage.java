@@ -157,7 +157,7 @@ record PairsPage(PairSource source) {
    * The form has {@code cluster=TENANT/CLUSTER}, and {@code elect=REPLICA} or {@code forget=true}.
    */
   CompletionStage<String> change(Request request) {
-    var unused = status();
+    var _ = status();
     Params form = request.form();
     String key = form.text("cluster");
     String replica = form.text("elect");

@@ -212,7 +212,7 @@ final class Receiver {
             Channel channel = acquired.getNow();
             Exchanges exchanges = channel.pipeline().get(Exchanges.class);
             if (exchanges == null) { // it was closed just now
-              var unused = pool.release(channel);
+              var _ = pool.release(channel);
               answer.completeExceptionally(new StaleConnectionException(name()));
             } else {
               exchanges.begin(channel, request(headers, body), answer);

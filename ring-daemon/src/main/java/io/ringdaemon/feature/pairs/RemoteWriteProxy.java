@@ -174,7 +174,7 @@ final class RemoteWriteProxy implements HttpHandler {
     } catch (HttpProblem refused) {
       work = CompletableFuture.failedFuture(refused);
     }
-    var unused =
+    var _ =
         work.whenComplete((response, failure) -> {
           Response sent = failure == null ? response : problem(Failures.unwrapped(failure));
           count(sent.status());

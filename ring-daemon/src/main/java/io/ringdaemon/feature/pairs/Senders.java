@@ -258,6 +258,6 @@ final class Senders {
 
   private static Optional<Source> only(Stream<Source> sources) {
     List<Source> first = sources.limit(2).toList();
-    return first.size() == 1 ? Optional.of(first.get(0)) : Optional.empty();
+    return first.size() == 1 ? Optional.of(first.getFirst()) : Optional.empty();
   }
 }

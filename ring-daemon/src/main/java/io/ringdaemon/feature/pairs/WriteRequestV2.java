@@ -115,7 +115,7 @@ final class WriteRequestV2 extends WriteRequest {
     while (!inner.atEnd()) {
       int from = inner.at();
       int order = text(symbol(inner.varint())).compareTo(name);
-      var unused = inner.varint();
+      var _ = inner.varint();
       if (!hasIt && order > 0) {
         list.bytes(added, 0, added.length);
       }

@@ -77,7 +77,8 @@ record ListBody(PoolEdit edit, Optional<String> ifMatch) {
       throw HttpProblem.invalidParameter(
           "add", "Give one of \"add\", \"remove\" and \"restart\", or \"settings\".");
     }
-    PoolEdit.Builder edit = items(body, given.get(0).getKey()).setVerb(given.get(0).getValue());
+    PoolEdit.Builder edit =
+        items(body, given.getFirst().getKey()).setVerb(given.getFirst().getValue());
     return of(body, body.has("add") ? edit : edit.clearData());
   }
 
@@ -89,7 +90,7 @@ record ListBody(PoolEdit edit, Optional<String> ifMatch) {
       throw problem.type().endsWith("invalid-body")
           ? HttpProblem.badRequest(
                   "The request body isn't a valid JSON object, or has too many values. Send one with the field \"%s\". For other formats, use \"ring-daemon pool NAME --items=FILE\"."
-                      .formatted(fields.get(0)))
+                      .formatted(fields.getFirst()))
               .ofType("invalid-body")
           : problem;
     }

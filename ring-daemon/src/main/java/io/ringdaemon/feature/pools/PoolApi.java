@@ -371,7 +371,7 @@ final class PoolApi {
     CompletableFuture<PoolResult> decision = requests.decide(request).toCompletableFuture();
     CompletableFuture<Response> response = decision.thenApply(this::done).thenApply(onDone);
     // If the client disconnects, the request isn't repeated.
-    var unused = response.whenComplete((sent, failure) -> decision.cancel(false));
+    var _ = response.whenComplete((sent, failure) -> decision.cancel(false));
     return response;
   }
 

@@ -42,7 +42,7 @@ final class PoolLinks {
   /** The page of an event's worker, or a search for the host of its workers; otherwise empty. */
   String event(PoolEvent event) {
     if (event.workers().size() == 1) {
-      return worker(event.workers().get(0)).href();
+      return worker(event.workers().getFirst()).href();
     }
     return event.host().isEmpty() ? "" : pool().with("q", event.host()).href();
   }

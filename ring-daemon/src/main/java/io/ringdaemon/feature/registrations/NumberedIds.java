@@ -78,7 +78,7 @@ final class NumberedIds {
     }
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     answers.put(name, answer);
-    var unused =
+    var _ =
         questions
             .ask(
                 name,

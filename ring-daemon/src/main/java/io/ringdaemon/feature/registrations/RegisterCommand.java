@@ -148,7 +148,7 @@ public final class RegisterCommand extends CliCommand {
       throw usage("Invalid --port %d: use a number from 1 to 65535.".formatted(port.get()));
     }
     if (!command.isEmpty()) {
-      LeasedWork.requireProgram(command.get(0));
+      LeasedWork.requireProgram(command.getFirst());
     }
     Optional<Probe> byUrl = check.map(RegisterCommand::http);
     RegistrationRequest.Options options = options();

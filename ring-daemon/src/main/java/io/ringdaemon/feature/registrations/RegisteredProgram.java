@@ -105,7 +105,7 @@ final class RegisteredProgram {
               new Renewal.Granted(Moment.now(), UNLIMITED));
     } catch (IOException failed) {
       throw new CommandFailure(
-          ExitCode.NOT_EXECUTABLE, "Can't run " + command.get(0) + ": " + failed.getMessage());
+          ExitCode.NOT_EXECUTABLE, "Can't run " + command.getFirst() + ": " + failed.getMessage());
     }
     try (program) {
       try {

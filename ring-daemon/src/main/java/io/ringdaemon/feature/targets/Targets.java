@@ -97,7 +97,7 @@ public final class Targets implements Feature {
 
   private static void repeat(ScheduledExecutorService threads, Runnable task) {
     Runnable guarded = TaskFailures.OFF_THE_LOOP.guarded("the update of scrape targets", task);
-    var unused = threads.scheduleWithFixedDelay(guarded, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = threads.scheduleWithFixedDelay(guarded, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   @Override

@@ -92,7 +92,7 @@ final class BlockingQuery<S> implements Backend.Following {
     CompletableFuture<ConsulHttp.ConsulResponse> request =
         http.await(path + "index=" + index + options);
     pending = request;
-    var unused =
+    var _ =
         request
             .thenApply(answer -> new State<>(reader.conversion.apply(answer), answer.index()))
             .whenComplete((state, failure) -> world.loop().execute(() -> answered(state, failure)));

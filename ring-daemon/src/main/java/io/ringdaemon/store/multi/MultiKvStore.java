@@ -240,7 +240,7 @@ public final class MultiKvStore implements KvStore {
                 () ->
                     writing.completeExceptionally(
                         new IllegalStateException("took longer than mirror_timeout")));
-    var unused =
+    var _ =
         writing.whenComplete((done, failure) -> {
           limit.cancel();
           (failure == null ? mirrored : failures).increment();

@@ -78,7 +78,7 @@ final class DocumentedCommandsTest {
           count++;
           Path file = Files.writeString(folder.resolve("ring.yaml"), blocks.group(1));
           try {
-            var unused =
+            var _ =
                 new ConfigSources(Optional.of(file), false, List.of(), ShorthandFlags.NONE)
                     .resolve(Map.of());
           } catch (ConfigException e) {

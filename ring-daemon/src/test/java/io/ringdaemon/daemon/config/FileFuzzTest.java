@@ -249,6 +249,6 @@ class FileFuzzTest {
   }
 
   private static void load(Protection protection) throws SecretFileException {
-    var unused = protection.load();
+    var _ = protection.load();
   }
 }

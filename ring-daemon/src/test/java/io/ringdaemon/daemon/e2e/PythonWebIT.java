@@ -95,8 +95,8 @@ class PythonWebIT {
           "it handles a user: " + command,
           () ->
               IntStream.range(0, 20)
-                  .anyMatch(unused ->
-                      get("/owned?user=" + user.incrementAndGet()).join().startsWith("200 ")));
+                  .anyMatch(
+                      _ -> get("/owned?user=" + user.incrementAndGet()).join().startsWith("200 ")));
       return user.toString();
     }
 
@@ -151,7 +151,7 @@ class PythonWebIT {
       behindBalancer.addAll(servers);
 
       List<Thread> load =
-          IntStream.range(0, 3).mapToObj(unused -> new Thread(this::sendRequests)).toList();
+          IntStream.range(0, 3).mapToObj(_ -> new Thread(this::sendRequests)).toList();
       load.forEach(Thread::start);
       try {
         replace(servers.subList(0, 2));

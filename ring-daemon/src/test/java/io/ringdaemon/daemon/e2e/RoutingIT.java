@@ -174,7 +174,7 @@ class RoutingIT {
     ScheduledExecutorService load = Executors.newScheduledThreadPool(proxies.size());
     try {
       proxies.forEach((name, proxy) -> {
-        var unused =
+        var _ =
             load.scheduleWithFixedDelay(
                 () -> record(name, () -> sendNext(proxy)), 0, 100, TimeUnit.MILLISECONDS);
       });

@@ -30,7 +30,7 @@ class StoredAddressesTest {
 
   private void put(String name, String text) {
     byte[] value = SnappyBlock.compress(text.getBytes(StandardCharsets.UTF_8));
-    var unused = backend.write("ring/gossip/" + name, value, 0);
+    var _ = backend.write("ring/gossip/" + name, value, 0);
   }
 
   private void run(int seconds) {
@@ -51,7 +51,7 @@ class StoredAddressesTest {
     own = new Entry("127.0.0.2:7946", "a");
     run(60);
     assertThat(backend.writes).isEqualTo(2);
-    var unused = backend.delete("ring/gossip/a");
+    var _ = backend.delete("ring/gossip/a");
     run(60);
     assertThat(backend.writes).isEqualTo(3);
     assertThat(addresses.entries()).containsEntry("a", own);

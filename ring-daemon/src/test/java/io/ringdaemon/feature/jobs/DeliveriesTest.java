@@ -97,7 +97,7 @@ class DeliveriesTest implements EventHooks {
 
   private void run(String job, int exitCode) {
     for (String action : List.of("begin?every=24h&now", "end?exit_code=" + exitCode)) {
-      var unused = site.begin("POST", "/api/v1/jobs/" + job + "/" + action, Map.of(), "");
+      var _ = site.begin("POST", "/api/v1/jobs/" + job + "/" + action, Map.of(), "");
       time.runFor(Duration.ofSeconds(2));
     }
   }

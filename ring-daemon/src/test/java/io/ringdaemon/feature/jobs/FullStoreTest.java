@@ -126,7 +126,7 @@ class FullStoreTest {
 
   @Test
   void aDaemonThatKnowsOnlyTheValueNamesItselfBesideASeal() {
-    var unused = backend.write(LoneMember.KEY + "/jobs", SnappyBlock.compress(Seal.bytes()), 0);
+    var _ = backend.write(LoneMember.KEY + "/jobs", SnappyBlock.compress(Seal.bytes()), 0);
     time.runFor(Duration.ofSeconds(1));
 
     assertThat(member.leftOut()).containsExactly("self");

@@ -49,7 +49,7 @@ class ConsulHttpTest {
   }
 
   private static void keepAsking(ConsulHttp http) {
-    var unused = http.get("/").whenCompleteAsync((answer, failure) -> keepAsking(http));
+    var _ = http.get("/").whenCompleteAsync((answer, failure) -> keepAsking(http));
   }
 
   private static ConsulConfig config(String host, String kind) {

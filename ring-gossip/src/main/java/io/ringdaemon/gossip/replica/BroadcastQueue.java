@@ -155,7 +155,7 @@ final class BroadcastQueue {
 
   /** Whether a local change has never been sent. */
   boolean hasUnsent() {
-    return !ranks.get(0).isEmpty();
+    return !ranks.getFirst().isEmpty();
   }
 
   /** Entries dropped because the queue was full, since the start. Any thread. */

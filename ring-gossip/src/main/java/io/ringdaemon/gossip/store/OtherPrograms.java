@@ -106,7 +106,7 @@ final class OtherPrograms {
     List<String> ids = RepeatedRemovals.outdated(held, all, now);
     if (!ids.isEmpty()) {
       V tombstones = received.removed(ids, RepeatedRemovals.date(now));
-      var unused = store.cas(key, value -> value.merge(tombstones).value());
+      var _ = store.cas(key, value -> value.merge(tombstones).value());
       ids.stream()
           .map(id -> new BroughtBack(key.name(), id, from))
           .forEach(event -> returnListeners.forEach(listener -> listener.accept(event)));

@@ -159,7 +159,7 @@ final class Outbox {
       }
       queue.bytesUnderWay += next.size();
       long sentAt = world.nanoTime();
-      var unused =
+      var _ =
           mesh.sendBulk(next.fingerprint.to, next.bytes)
               .thenAccept(
                   hasArrived -> onEnded(queue, next, hasArrived, world.nanoTime() - sentAt));

@@ -137,7 +137,7 @@ public final class DskitCodec {
   /** Merges updates of one key by halves. One after the other, each would copy all before. */
   @SuppressWarnings("unchecked") // a key has one kind of value
   private static <V extends Mergeable<V>> Update<V> merged(List<Update<?>> same) {
-    Update<V> first = (Update<V>) same.get(0);
+    Update<V> first = (Update<V>) same.getFirst();
     int half = same.size() / 2;
     if (half == 0) {
       return first;

@@ -124,7 +124,7 @@ public final class EngineBench {
               .formatted(victim.port()));
     }
     long began = System.nanoTime();
-    var unused = victim.mesh.stop();
+    var _ = victim.mesh.stop();
     RealNode.await(
         "it is dead",
         LIMIT,

@@ -47,7 +47,7 @@ public final class TestLoop implements IoLoop, AutoCloseable {
 
   @Override
   public void close() {
-    var unused = executor.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    var _ = executor.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 
   private static Runnable guarded(Runnable task) {

@@ -66,7 +66,7 @@ final class CandidateStories {
       for (int i = 0; i < 450; i++) {
         var waiting = PoolWorker.newBuilder().setId(team.get(2).id).setIncarnation("other-" + i);
         var join = PoolRenewal.newBuilder().setWorker(waiting.setLease(15_000));
-        var unused = election.submit(host, PoolRequest.newBuilder().setRenewal(join));
+        var _ = election.submit(host, PoolRequest.newBuilder().setRenewal(join));
       }
       sim.runFor(SECOND.multipliedBy(2));
     }
@@ -80,9 +80,9 @@ final class CandidateStories {
     assertThat(team.get(0).items()).isNotEmpty();
 
     var resign = PoolRequest.newBuilder().setResign(election.epoch(PoolKind.LEAD));
-    var unused = election.submit(team.get(2).host, resign);
+    var _ = election.submit(team.get(2).host, resign);
     awaitLeader(sim, SECOND.multipliedBy(2), team.get(1));
-    unused = election.submit(team.get(2).host, resign);
+    var _ = election.submit(team.get(2).host, resign);
     sim.runFor(MINUTE);
     assertThat(election.starts()).as("the leader stays").isEqualTo(2);
 

@@ -88,7 +88,7 @@ final class JobMoveStories {
     hosts.forEach(this::restart);
     check(true);
     askMeanwhile();
-    var unused =
+    var _ =
         JobStories.submit(sim.node(anyHost()), request(Verb.FOLD, "all").build(), Duration.ZERO);
     failDuringNextTransactions();
     assertThat(decide(Verb.FOLD, "all").getDecision()).isEqualTo(Decision.GRANTED);
@@ -197,7 +197,7 @@ final class JobMoveStories {
     String leader = StoreStories.leader(sim);
     for (Verb verb : List.of(Verb.BEGIN, Verb.END)) {
       for (int i = 0; i < 70; i++) {
-        var unused = askForService(leader, verb, "slow-" + i);
+        var _ = askForService(leader, verb, "slow-" + i);
       }
       sim.runFor(Duration.ofSeconds(10));
     }

@@ -198,7 +198,7 @@ final class JobStories {
   /** The service works for as long as any lease allows. */
   private void ask(SimNode node, JobRequest request) {
     long asked = sim.time().nanoTime();
-    var unused =
+    var _ =
         submit(node, request, MINUTE)
             .whenComplete((result, failure) ->
                 sim.at(

@@ -49,7 +49,7 @@ final class LapseStories {
         cluster.change(
             cluster.names.get(3), cluster.hosts(sim.chance().nextInt(3)), cluster.hosts(3));
     for (int i = 0; i < 6; i++) {
-      var unused = cluster.addItem(cluster.names.get(sim.chance().nextInt(count)));
+      var _ = cluster.addItem(cluster.names.get(sim.chance().nextInt(count)));
       sim.runFor(Duration.ofMillis(sim.chance().nextInt(1_200)));
       Duration stall = Duration.ofMillis(sim.chance().nextInt(1_000, 4_000));
       boolean all = sim.chance().nextBoolean();

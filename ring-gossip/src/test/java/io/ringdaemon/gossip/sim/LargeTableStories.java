@@ -196,7 +196,7 @@ final class LargeTableStories {
     sim.mesh().bandwidth(0);
     followers.forEach(it -> sim.mesh().thinLink(it, 125_000));
     sim.mesh().cut(leader, followers.get(1));
-    var unused = setLongList(cluster, leader);
+    var _ = setLongList(cluster, leader);
     sim.runUntil(
         MINUTE,
         "a part of the next is stored",

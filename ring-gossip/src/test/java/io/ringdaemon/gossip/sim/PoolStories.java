@@ -145,7 +145,7 @@ final class PoolStories {
       switch (election && fault >= 12 && fault != 14 ? -1 : fault) {
         case -1 -> { // an election has no list
           long epoch = daemon.pools(kind).table().pool(SimPool.POOL).lastEpoch();
-          var unused = pool.submit(host, PoolRequest.newBuilder().setResign(epoch));
+          var _ = pool.submit(host, PoolRequest.newBuilder().setResign(epoch));
         }
         case 0 -> daemon.announceRestart();
         case 1, 2 -> daemon.kill();
@@ -184,10 +184,10 @@ final class PoolStories {
         }
         case 14 ->
             team.forEach(worker -> {
-              var unused = worker.evict();
+              var _ = worker.evict();
             });
         default -> {
-          var unused = pool.submit(host, PoolRequest.newBuilder().setRemove(true));
+          var _ = pool.submit(host, PoolRequest.newBuilder().setRemove(true));
           sim.at(
               Duration.ofMillis(sim.chance().nextInt(3_000)),
               () -> pool.tryList(host, Pool.numbers(8)));

@@ -165,7 +165,7 @@ final class RareFaults {
     for (int i = 0; i < FLOOD; i++) {
       SimNode asked = sim.node(names.get(i % count));
       Change change = new Change.SetReadOnly(names.get(i / count % count), i % 2 == 0);
-      var unused =
+      var _ =
           asked
               .loop()
               .workQueue()

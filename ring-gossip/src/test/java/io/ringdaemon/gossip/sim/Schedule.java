@@ -210,7 +210,7 @@ final class Schedule {
   /** The turn is given back at any moment before or after its grant. */
   private void cancelledCall(String host, JobRequest.Builder request) {
     JobRequest begin = withHolder(request);
-    var unused = JobStories.submit(sim.node(host), begin, Duration.ofSeconds(5));
+    var _ = JobStories.submit(sim.node(host), begin, Duration.ofSeconds(5));
     JobRequest.Builder end = begin.toBuilder().setVerb(Verb.END);
     end.getRunBuilder().setState(State.STOPPED).setUnstarted(true);
     long delay = sim.chance().nextLong(sim.chance().nextBoolean() ? 10 : 3 * SECOND);
@@ -225,7 +225,7 @@ final class Schedule {
       return;
     }
     if (sim.node(host).running()) {
-      var unused =
+      var _ =
           JobStories.submit(
               sim.node(host), begin.toBuilder().setVerb(Verb.RENEW).build(), Duration.ZERO);
     }

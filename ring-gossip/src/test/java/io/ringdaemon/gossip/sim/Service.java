@@ -247,7 +247,7 @@ final class Service {
     private void ask(Verb verb, Duration limit, Consumer<JobResult> onAnswer) {
       String asking = run;
       CompletableFuture<JobResult> answer = new CompletableFuture<>();
-      var unused =
+      var _ =
           answer.whenComplete((result, failure) ->
               sim.at(
                   Duration.ZERO,

@@ -145,7 +145,7 @@ final class SimPool {
 
   /** Sets the list, unless a fault prevents that. */
   void tryList(String host, List<String> items) {
-    var unused = list(host, items);
+    var _ = list(host, items);
   }
 
   CompletableFuture<PoolResult> list(String host, List<String> items) {
@@ -278,7 +278,7 @@ final class SimPool {
         sim.at(
             Duration.ofMillis(stopTime + 1),
             () -> {
-              var unused = submit(host, report);
+              var _ = submit(host, report);
             });
       }
     }
@@ -476,7 +476,7 @@ final class SimPool {
               .build();
       underWay.add(request);
       CompletableFuture<PoolResult> answer = new CompletableFuture<>();
-      var unused =
+      var _ =
           answer.thenAccept(result ->
               sim.at(
                   Duration.ZERO,

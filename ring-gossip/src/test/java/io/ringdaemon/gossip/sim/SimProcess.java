@@ -64,8 +64,7 @@ final class SimProcess {
           } catch (RegistrationRefusedException refused) {
             answer = CompletableFuture.failedFuture(refused);
           }
-          var unused =
-              answer.whenComplete((confirmed, refused) -> onAnswer(sent, confirmed, refused));
+          var _ = answer.whenComplete((confirmed, refused) -> onAnswer(sent, confirmed, refused));
           if (!running) {
             answer.cancel(false);
           }

@@ -64,7 +64,7 @@ final class VoterStorm {
 
   private void disturb(List<String> mixed) {
     SimNode node = sim.node(mixed.get(0));
-    var unused = cluster.addItem(mixed.get(1));
+    var _ = cluster.addItem(mixed.get(1));
     int event = sim.chance().nextInt(20);
     sim.tell("event " + event + " at " + node);
     int half = mixed.size() / 2;

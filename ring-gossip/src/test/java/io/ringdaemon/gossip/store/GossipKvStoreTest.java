@@ -77,7 +77,7 @@ class GossipKvStoreTest {
     for (String name : List.of("b-0", "b-1")) {
       GossipNet.Node bridge = node(net, name);
       bridge.loop.kill();
-      var unused = bridge.end.stop();
+      var _ = bridge.end.stop();
       net.nodes.remove(bridge);
     }
     net.runFor(Duration.ofSeconds(10));
@@ -182,7 +182,7 @@ class GossipKvStoreTest {
   private static void forget(GossipNet net, String by, String id) {
     GossipNet.Node node = node(net, by);
     node.loop.execute(() -> {
-      var unused = node.store.cas(GossipNet.RING, ring -> ring.without(id));
+      var _ = node.store.cas(GossipNet.RING, ring -> ring.without(id));
     });
   }
 
@@ -287,7 +287,7 @@ class GossipKvStoreTest {
     net.runFor(Duration.ofSeconds(10));
     GossipNet.Node first = net.nodes.get(0);
     first.loop.execute(() -> {
-      var unused = first.store.delete(GossipNet.RING);
+      var _ = first.store.delete(GossipNet.RING);
     });
     net.runFor(Duration.ofSeconds(10));
     assertThat(node(net, "c-0").ring()).isEqualTo(RingDesc.EMPTY);

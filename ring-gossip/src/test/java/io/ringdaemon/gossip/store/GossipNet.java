@@ -63,7 +63,7 @@ final class GossipNet {
     /** Writes an entry of its own, or renews it. */
     void beat(int tokens, InstanceState state) {
       loop.execute(() -> {
-        var unused =
+        var _ =
             store.cas(
                 RING,
                 ring ->

@@ -36,7 +36,7 @@ class NewcomerTrafficTest {
     for (int i = 0; i < 3; i++) {
       GossipNet.Node node = net.new Node("n" + i);
       node.loop.execute(() -> {
-        var unused = node.store.cas(GossipNet.RING, ring -> RingDesc.of(entries));
+        var _ = node.store.cas(GossipNet.RING, ring -> RingDesc.of(entries));
       });
     }
     net.runFor(Duration.ofSeconds(45));

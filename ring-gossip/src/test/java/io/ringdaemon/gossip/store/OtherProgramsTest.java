@@ -37,7 +37,7 @@ class OtherProgramsTest {
 
   private static void forget(GossipNet.Node node, String id) {
     node.loop.execute(() -> {
-      var unused = node.store.cas(RING, ring -> ring.without(id));
+      var _ = node.store.cas(RING, ring -> ring.without(id));
     });
   }
 

@@ -81,7 +81,7 @@ final class ChangeApi {
   private void requireMatchOrWholeRing(
       Request request, RingStatus status, Predicate<Instance> wanted) {
     if (status.ring().instances().stream().noneMatch(wanted)) {
-      var unused = poll.view(request);
+      var _ = poll.view(request);
     }
   }
 

@@ -58,8 +58,8 @@ final class DskitMetrics implements MultiCollector {
             .help("Heartbeats written, whatever the store.");
     metrics
         .counters("ring_member_heartbeats_total")
-        .forEach(
-            (values, sum) -> counter.dataPoint(count(sum.doubleValue(), "name", values.get(0))));
+        .forEach((values, sum) ->
+            counter.dataPoint(count(sum.doubleValue(), "name", values.getFirst())));
     all.add(counter.build());
   }
 
@@ -158,7 +158,7 @@ final class DskitMetrics implements MultiCollector {
 
   private double broadcasts(String name) {
     return metrics.counters(name).entrySet().stream()
-        .filter(one -> one.getKey().get(0).equals(BROADCASTS))
+        .filter(one -> one.getKey().getFirst().equals(BROADCASTS))
         .mapToDouble(one -> one.getValue().sum())
         .sum();
   }

@@ -76,7 +76,7 @@ final class HealthApi {
     return new RingHealth(
         part.name(),
         status(part.findings().stream()),
-        part.findings().get(0).what(),
+        part.findings().getFirst().what(),
         problems(List.of(part)),
         Json.orNull(notSaved));
   }

@@ -112,7 +112,7 @@ final class OpenApi {
         word(operation, "description"),
         role(operation),
         params,
-        body.isEmpty() ? new ApiPage.Kind("", "") : body.get(0),
+        body.isEmpty() ? new ApiPage.Kind("", "") : body.getFirst(),
         answers);
   }
 

@@ -78,7 +78,7 @@ final class OwnersApi {
     Lookup lookup = Lookup.of(query.first("operation"), query.first("count"));
     try {
       Owners owners = found(ring, key, point, lookup);
-      OwnerJson first = owners.instances().get(0);
+      OwnerJson first = owners.instances().getFirst();
       return Json.response(200, owners).with(headers("X-Ring-Owner", first.id(), first.address()));
     } catch (EmptyRingException e) {
       throw new HttpProblem(503, String.valueOf(e.getMessage())).ofType("empty-ring");

@@ -99,9 +99,9 @@ final class RingApi {
       return Response.events(new RingStream(state, first, feed)).now();
     }
     if (tokens(request) || request.query().text("loaded").equals("true")) {
-      var unusedView = poll.view(request); // such clients route by the answer
+      var _ = poll.view(request); // such clients route by the answer
     }
-    var unused = checked(request, status(request)); // before a long poll waits, and after it
+    var _ = checked(request, status(request)); // before a long poll waits, and after it
     return poll.answer(
         request,
         status ->

@@ -58,7 +58,7 @@ final class DownCheck extends RingCheck {
           "If the daemons are running, check that the store takes writes. Otherwise start them.";
     } else if (ofApplications) {
       action += " An instance is down while the daemon of its host is.";
-    } else if (forget && status.leadership().isEmpty() && down.get(0).desc().ofRingDaemon()) {
+    } else if (forget && status.leadership().isEmpty() && down.getFirst().desc().ofRingDaemon()) {
       action += " Without leader_election, auto_forget doesn't do that.";
     }
     findings.add(
@@ -115,7 +115,7 @@ final class DownCheck extends RingCheck {
 
   /** The zone of all that are down, if that says more than their names. */
   private String commonZone() {
-    String zone = down.get(0).zone();
+    String zone = down.getFirst().zone();
     boolean common =
         !zone.isEmpty()
             && down.size() > 1

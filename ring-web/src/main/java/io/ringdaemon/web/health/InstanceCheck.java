@@ -54,7 +54,7 @@ final class InstanceCheck extends RingCheck {
                               ? " is failing its health check."
                               : " are failing their health checks."),
                   (single
-                          ? Wording.capital(Wording.sentence(failing.get(0).health().detail()))
+                          ? Wording.capital(Wording.sentence(failing.getFirst().health().detail()))
                               + ". "
                           : "")
                       + (onlyElects
@@ -84,7 +84,7 @@ final class InstanceCheck extends RingCheck {
                           ? " stays JOINING until its health check passes."
                           : " stay JOINING until their health checks pass."),
                   single
-                      ? Wording.capital(Wording.sentence(waiting.get(0).health().detail()))
+                      ? Wording.capital(Wording.sentence(waiting.getFirst().health().detail()))
                           + ". It handles no keys until then."
                       : "They handle no keys until then.",
                   "Start or repair the application behind " + (single ? "it." : "them."))

@@ -170,7 +170,7 @@ final class Layout {
           Level.NOTICE,
           "",
           "%s have the same address, %s."
-              .formatted(names(same), Wording.shown(same.get(0).address())),
+              .formatted(names(same), Wording.shown(same.getFirst().address())),
           "Requests that are sent to a key's owner by its address reach the wrong instance.",
           action);
     } else if (!local.isEmpty() && local.size() < up.size()) {
@@ -179,7 +179,7 @@ final class Layout {
           Level.NOTICE,
           "",
           "Other hosts can't use the address of %s.".formatted(names(local)),
-          "%s means their own host to them.".formatted(Wording.shown(local.get(0).address())),
+          "%s means their own host to them.".formatted(Wording.shown(local.getFirst().address())),
           action);
     }
   }
@@ -230,7 +230,7 @@ final class Layout {
     List<Long> announced =
         owners.stream().map(Layout::replication).filter(one -> one > 0).distinct().toList();
     long own = 2L * options.replicationFactor() + (options.zoneAware() ? 1 : 0);
-    if (announced.size() == 1 && announced.get(0) != own && !options.learnsTimeouts()) {
+    if (announced.size() == 1 && announced.getFirst() != own && !options.learnsTimeouts()) {
       add(
           ProblemCode.SETTINGS_DIFFER,
           Level.NOTICE,
@@ -238,7 +238,7 @@ final class Layout {
           "This node chooses replicas differently than the instances do.",
           "It names the same first owner for a key, but other replicas.",
           "Set replication_factor: %d and zone_awareness_enabled: %b here, as they have."
-              .formatted(announced.get(0) / 2, announced.get(0) % 2 == 1));
+              .formatted(announced.getFirst() / 2, announced.getFirst() % 2 == 1));
     }
   }
 

@@ -74,8 +74,8 @@ public final class MemberFindings {
           now.members().stream().filter(it -> it.up() && it.name().equals(voter.node())).toList();
       if (finding.hosts().contains(voter.node())
           && running.size() == 1
-          && !running.get(0).addr().equals(voter.address())) {
-        String address = running.get(0).addr();
+          && !running.getFirst().addr().equals(voter.address())) {
+        String address = running.getFirst().addr();
         return finding.withText(
             "The voter %s has moved from %s to %s, and can't vote there."
                 .formatted(Wording.shown(voter.node()), voter.address(), address),

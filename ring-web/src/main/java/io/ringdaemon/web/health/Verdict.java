@@ -20,7 +20,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
 
   /** The worst. */
   public Finding first() {
-    return findings.get(0);
+    return findings.getFirst();
   }
 
   public List<Finding> others() {

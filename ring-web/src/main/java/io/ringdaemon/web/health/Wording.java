@@ -61,9 +61,7 @@ public final class Wording {
     }
     return shown.size() < 2
         ? String.join("", shown)
-        : String.join(", ", shown.subList(0, shown.size() - 1))
-            + " and "
-            + shown.get(shown.size() - 1);
+        : String.join(", ", shown.subList(0, shown.size() - 1)) + " and " + shown.getLast();
   }
 
   /**

@@ -206,7 +206,7 @@ public final class Accounts {
       return Optional.empty();
     }
     if (anyCertificate) {
-      return Optional.of(new Identity(names.get(0), Role.OPERATOR, "certificate"));
+      return Optional.of(new Identity(names.getFirst(), Role.OPERATOR, "certificate"));
     }
     return names.stream().filter(certificates::containsKey).findFirst().map(certificates::get);
   }

@@ -92,7 +92,7 @@ public final class HttpServer {
     NettyMetrics.register(metrics, group);
     // Netty wakes up an event loop every second unless a task is scheduled.
     group.forEach(loop -> {
-      var unused = loop.scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.HOURS);
+      var _ = loop.scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.HOURS);
     });
   }
 

@@ -112,7 +112,7 @@ public final class Params {
 
   public Optional<String> first(String name) {
     List<String> values = fields.get(name);
-    return values == null ? Optional.empty() : Optional.of(values.get(0));
+    return values == null ? Optional.empty() : Optional.of(values.getFirst());
   }
 
   /** The first value of the field, or an empty string. */

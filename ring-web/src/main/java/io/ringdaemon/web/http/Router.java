@@ -80,7 +80,7 @@ public final class Router implements HttpHandler {
     Route(List<String> pattern) {
       this(
           pattern,
-          !pattern.isEmpty() && isRemainder(pattern.get(pattern.size() - 1)),
+          !pattern.isEmpty() && isRemainder(pattern.getLast()),
           sortKeyOf(pattern),
           new TreeMap<>(),
           new ConcurrentHashMap<>());

@@ -199,12 +199,12 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
     // Chunk sizes are lines, too, and can be long.
     hasLargeBuffer |=
         inBody
-            && out.get(0) instanceof HttpMessage head
+            && out.getFirst() instanceof HttpMessage head
             && HttpUtil.isTransferEncodingChunked(head);
   }
 
   private static boolean endsRequest(List<Object> out) {
-    return !out.isEmpty() && out.get(out.size() - 1) instanceof LastHttpContent;
+    return !out.isEmpty() && out.getLast() instanceof LastHttpContent;
   }
 
   /** Whether {@code in} begins with a complete head. Throws as soon as a limit is exceeded. */

@@ -158,7 +158,7 @@ public record Circle(
 
     private void add(List<Span> spans, Span next) {
       if (all.size() > MAX_ARCS && !spans.isEmpty()) {
-        Span last = spans.get(spans.size() - 1);
+        Span last = spans.getLast();
         boolean sameZone = last.owner.zone().equals(next.owner.zone());
         if (sameZone && isDown(last.owner) == isDown(next.owner)) {
           Span both = new Span(last.from, next.to, last.owner, last.instances + 1);

@@ -157,7 +157,7 @@ public record FeaturePage(
     boolean searchable =
         !search.isEmpty() || tables.stream().anyMatch(it -> it.size() >= SEARCH_FROM);
     return new View(
-        Frame.of(data, feature.path(), heading, top.isEmpty() ? "" : top.get(0).tag())
+        Frame.of(data, feature.path(), heading, top.isEmpty() ? "" : top.getFirst().tag())
             .at(shown.href()),
         this,
         address(),

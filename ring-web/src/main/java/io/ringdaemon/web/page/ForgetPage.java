@@ -47,13 +47,13 @@ public record ForgetPage(
             .filter(other -> leaving.stream().anyMatch(one -> other.ring().hasInstance(one.id())))
             .map(RingStatus::name)
             .toList();
-    String name = single ? Wording.shown(leaving.get(0).id()) : leaving.size() + " instances";
+    String name = single ? Wording.shown(leaving.getFirst().id()) : leaving.size() + " instances";
     String heading = "Forget " + name + "?";
     return new ForgetPage(
         Frame.of(data, Paths.ring(status.name()), heading, "").still(),
         Paths.ring(status.name()),
         heading,
-        single ? what(leaving.get(0), status) : what(leaving.size(), running.size()),
+        single ? what(leaving.getFirst(), status) : what(leaving.size(), running.size()),
         effects(data, status, leaving, running),
         leaving.stream().map(Instance::id).toList(),
         leaving.stream()
@@ -127,7 +127,7 @@ public record ForgetPage(
     double[] shares = ring.shares();
     double share = leaving.stream().mapToDouble(one -> shares[ring.ordinal(one.id())]).sum();
     String keys = (single ? "its" : "their") + " keys (" + Wording.percent(share) + ")";
-    String heirs = single ? NextOwners.of(ring, leaving.get(0)) : healthyLeft(ring, leaving);
+    String heirs = single ? NextOwners.of(ring, leaving.getFirst()) : healthyLeft(ring, leaving);
     if (heirs.isEmpty()) {
       return "No other instance is healthy, so nothing can take over " + keys + ".";
     }

@@ -112,7 +112,7 @@ final class Forgetting {
 
   private Optional<Response> refused(Params form, List<String> ids) {
     Optional<String> typed = form.first("typed");
-    String expected = ids.size() == 1 ? ids.get(0) : Integer.toString(ids.size());
+    String expected = ids.size() == 1 ? ids.getFirst() : Integer.toString(ids.size());
     if (typed.isPresent() && !Wording.confirms(typed.get(), expected)) {
       String wrong =
           ids.size() == 1

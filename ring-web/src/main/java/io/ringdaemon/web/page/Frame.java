@@ -97,7 +97,8 @@ public record Frame(
     }
     for (PartitionRingStatus ring : data.partitionRings()) {
       rings.add(
-          new RingEntry(ring.name(), Paths.partitionRing(ring.name()), data.findings(ring).get(0)));
+          new RingEntry(
+              ring.name(), Paths.partitionRing(ring.name()), data.findings(ring).getFirst()));
     }
     boolean anyAlarm = rings.stream().anyMatch(RingEntry::warns);
     if (rings.size() > 1 && rings.size() + data.snapshot().features().size() > MAX_ENTRIES) {
@@ -139,7 +140,7 @@ public record Frame(
     String badge =
         switch (problems.size()) {
           case 0 -> "";
-          case 1 -> problems.get(0).tag();
+          case 1 -> problems.getFirst().tag();
           default -> Wording.count(problems.size(), "problem", "problems");
         };
     return new Link(title, path, worstStyle(problems), badge, here.equals(path));

@@ -48,8 +48,8 @@ public record HealthPage(
     Outage outage = Outage.of(data, list);
     return new HealthPage(
         Frame.of(data, "/health", "Health", alarm(problems)),
-        problems.isEmpty() ? withoutProblems(data) : named(problems.get(0)),
-        problems.isEmpty() ? List.of() : problems.get(0).consequences,
+        problems.isEmpty() ? withoutProblems(data) : named(problems.getFirst()),
+        problems.isEmpty() ? List.of() : problems.getFirst().consequences,
         problems.size(),
         parts.stream()
             .map(part ->

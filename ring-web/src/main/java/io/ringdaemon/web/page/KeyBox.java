@@ -82,7 +82,7 @@ public record KeyBox(
 
   private static String answer(Ring ring, int hash, Operation operation, ReplicationSet set) {
     List<Instance> owners = set.instances();
-    String first = Wording.shown(owners.get(0).id());
+    String first = Wording.shown(owners.getFirst().id());
     if (!operation.equals(Operation.LIVE)) {
       return owners.size() == 1
           ? first + " must respond."
@@ -92,7 +92,7 @@ public record KeyBox(
     }
     return first
         + " handles this key."
-        + next(ring, hash, owners.get(0))
+        + next(ring, hash, owners.getFirst())
             .map(next -> " If it fails, " + Wording.shown(next.id()) + " takes over.")
             .orElse("");
   }

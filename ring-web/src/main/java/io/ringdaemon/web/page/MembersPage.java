@@ -70,7 +70,7 @@ public record MembersPage(
         Stream.concat(Stream.of(verdict(data, members, harm)), ownProblems(data))
             .sorted(Comparator.comparing(Finding::level).reversed())
             .toList();
-    Finding verdict = findings.get(0);
+    Finding verdict = findings.getFirst();
     return new MembersPage(
         Frame.of(data, "/memberlist", "Members", verdict.tag()),
         outcome,

@@ -87,7 +87,8 @@ public record OverviewPage(
             .toList(),
         Stream.concat(
                 data.rings().stream().map(ring -> line(ring, data.verdict(ring).first())),
-                data.partitionRings().stream().map(ring -> line(ring, data.findings(ring).get(0))))
+                data.partitionRings().stream()
+                    .map(ring -> line(ring, data.findings(ring).getFirst())))
             .toList(),
         members.stream().limit(MAX_MEMBERS).toList(),
         Math.max(0, members.size() - MAX_MEMBERS),

@@ -257,7 +257,7 @@ public final class PageRoutes {
       throw ambiguous(
           Wording.names(ids), containing.stream().map(one -> "/" + one.name() + "/ring").toList());
     }
-    return containing.isEmpty() ? shown : containing.get(0);
+    return containing.isEmpty() ? shown : containing.getFirst();
   }
 
   static HttpProblem ambiguous(String what, List<String> paths) {

@@ -98,7 +98,7 @@ final class PageStream implements EventStream {
     if (pages.isEmpty()) {
       cancel(); // the last one went meanwhile
     }
-    var unused =
+    var _ =
         CompletableFuture.anyOf(next.toArray(CompletableFuture[]::new))
             .whenComplete((status, cancelled) -> tell());
   }

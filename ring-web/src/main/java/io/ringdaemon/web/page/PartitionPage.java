@@ -74,7 +74,7 @@ public record PartitionPage(
     PartitionRing ring = status.ring();
     List<Finding> findings = data.findings(status);
     String path = Paths.partitionRing(status.name());
-    Frame frame = Frame.of(data, path, Wording.shown(status.name()), findings.get(0).tag());
+    Frame frame = Frame.of(data, path, Wording.shown(status.name()), findings.getFirst().tag());
     Map<Integer, Double> shares = ring.shares();
     PartitionPage page =
         new PartitionPage(

@@ -112,7 +112,7 @@ public final class Table<T> {
 
     /** Whether a phone shows only name, status and gauge, because each row links to the rest. */
     public boolean isShort() {
-      return rows.stream().noneMatch(row -> row.cells.get(0).href.isEmpty());
+      return rows.stream().noneMatch(row -> row.cells.getFirst().href.isEmpty());
     }
   }
 

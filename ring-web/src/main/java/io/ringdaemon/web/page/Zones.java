@@ -70,8 +70,8 @@ public record Zones(List<Line> lines, int more) {
         problems >= members.size() * MANY_PROBLEMS,
         Wording.percent(share),
         Long.toString(Math.round(share * 100)),
-        owner(ring, members.get(0), status),
-        owner(ring, members.get(members.size() - 1), status));
+        owner(ring, members.getFirst(), status),
+        owner(ring, members.getLast(), status));
   }
 
   private static Owner owner(Ring ring, int ordinal, RingStatus status) {

@@ -23,8 +23,7 @@ final class SharedAnswersTest {
     List<Response> answers = new ArrayList<>();
     String index = site.get("/api/v1/rings/default").headers().get("X-Ring-Index");
     for (String target : targets) {
-      var unused =
-          site.begin("GET", target + "index=" + index, Map.of(), "").thenAccept(answers::add);
+      var _ = site.begin("GET", target + "index=" + index, Map.of(), "").thenAccept(answers::add);
     }
     assertThat(answers).isEmpty();
     service.with(Views.ring("default", 3, "a:ACTIVE:1 b:ACTIVE:2"), "a");

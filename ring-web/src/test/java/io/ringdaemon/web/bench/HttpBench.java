@@ -228,13 +228,13 @@ public final class HttpBench {
             .headers()
             .set(HttpHeaderNames.CONTENT_LENGTH, text.length)
             .set(HttpHeaderNames.CONTENT_TYPE, "text/plain");
-        var unused = ctx.writeAndFlush(answer, ctx.voidPromise());
+        var _ = ctx.writeAndFlush(answer, ctx.voidPromise());
       }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable reset) {
-      var unused = ctx.close(); // wrk has ended
+      var _ = ctx.close(); // wrk has ended
     }
   }
 }

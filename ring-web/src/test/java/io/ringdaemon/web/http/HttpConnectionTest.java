@@ -80,7 +80,7 @@ final class HttpConnectionTest {
   }
 
   private static void close(EmbeddedChannel client) {
-    var unused = client.close();
+    var _ = client.close();
   }
 
   @SuppressWarnings("TypeParameterUnusedInFormals") // it returns nothing
@@ -224,7 +224,7 @@ final class HttpConnectionTest {
               @Override
               public void write(ChannelHandlerContext ctx, Object message, ChannelPromise written) {
                 held.add(() -> {
-                  var unused = ctx.writeAndFlush(message, written);
+                  var _ = ctx.writeAndFlush(message, written);
                 });
               }
             });

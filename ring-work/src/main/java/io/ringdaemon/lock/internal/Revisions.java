@@ -23,6 +23,6 @@ public final class Revisions<V extends EntryMap<?, V>> extends EntryMap<Revision
   }
 
   Optional<Revision<V>> latest() {
-    return entries().isEmpty() ? Optional.empty() : Optional.of(entries().get(0));
+    return entries().isEmpty() ? Optional.empty() : Optional.of(entries().getFirst());
   }
 }

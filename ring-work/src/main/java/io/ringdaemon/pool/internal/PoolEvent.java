@@ -160,7 +160,7 @@ public record PoolEvent(PoolEventRecord stored) {
   public String text() {
     String cause = storedCause().word();
     String times = number(count()) + " times since " + since().truncatedTo(ChronoUnit.SECONDS);
-    String latest = workers().isEmpty() ? "" : workers().get(0);
+    String latest = workers().isEmpty() ? "" : workers().getFirst();
     return Printable.text(
         switch (kind()) {
           case LIST ->

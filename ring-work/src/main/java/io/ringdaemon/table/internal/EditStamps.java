@@ -46,6 +46,6 @@ public final class EditStamps {
 
   /** The version of the latest edit; 0 if there is none. */
   public static long latest(List<EditStamp> stamps) {
-    return stamps.isEmpty() ? 0 : stamps.get(0).getVersion();
+    return stamps.isEmpty() ? 0 : stamps.getFirst().getVersion();
   }
 }

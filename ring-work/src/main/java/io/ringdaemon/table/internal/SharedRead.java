@@ -36,7 +36,7 @@ public final class SharedRead<V> {
     }
     reading = true;
     next = null;
-    var unused =
+    var _ =
         read.get()
             .whenComplete((value, failure) -> {
               if (failure == null) {

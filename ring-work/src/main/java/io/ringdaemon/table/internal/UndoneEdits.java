@@ -157,7 +157,7 @@ public final class UndoneEdits<E> {
       return;
     }
     Undone next = round.next();
-    var unused =
+    var _ =
         attempt(next)
             .thenAcceptAsync(
                 answer -> {

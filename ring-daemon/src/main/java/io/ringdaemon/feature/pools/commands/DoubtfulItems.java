@@ -46,9 +46,9 @@ final class DoubtfulItems {
     List<String> names = List.copyOf(rows.items().keySet());
     // A heading has no comment.
     if (!names.isEmpty()
-        && isHeading(names.get(0), names.subList(1, names.size()))
-        && text.lines().map(ItemRows::trimmed).anyMatch(names.get(0)::equals)) {
-      warn(rows, names.get(0)::equals, "the heading " + ItemRows.quoted(names.get(0)));
+        && isHeading(names.getFirst(), names.subList(1, names.size()))
+        && text.lines().map(ItemRows::trimmed).anyMatch(names.getFirst()::equals)) {
+      warn(rows, names.getFirst()::equals, "the heading " + ItemRows.quoted(names.getFirst()));
     }
     warn(rows, TOTAL, "a total");
     warn(rows, NO_VALUE, "a missing value");
@@ -57,7 +57,7 @@ final class DoubtfulItems {
       rows.note(
           "No header was found, so each whole line is one item, and everybody can see its name. To read a table, give it a header, and use --column. If this is right, use --format=lines.");
     } else if (holdsForMost(names, HAS_LABEL)
-        || (names.size() == 1 && names.get(0).split(" ").length > 2)) {
+        || (names.size() == 1 && names.getFirst().split(" ").length > 2)) {
       rows.note(WHOLE_LINES);
     }
   }

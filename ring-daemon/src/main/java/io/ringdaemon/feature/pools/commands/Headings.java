@@ -79,10 +79,10 @@ final class Headings {
   static boolean beginsPrintedTable(List<String> lines) {
     List<List<String>> rows =
         lines.stream().limit(100).map(line -> List.of(line.split(" *\\| *| {2,}", -1))).toList();
-    List<String> cells = rows.get(0);
+    List<String> cells = rows.getFirst();
     List<List<String>> below = rows.subList(1, rows.size());
     boolean onlyCapitals =
-        CAPITALS.test(lines.get(0)) && lines.stream().skip(1).noneMatch(CAPITALS);
+        CAPITALS.test(lines.getFirst()) && lines.stream().skip(1).noneMatch(CAPITALS);
     return filled(cells) > 1
         && cells.stream().noneMatch(VALUE)
         && (onlyCapitals

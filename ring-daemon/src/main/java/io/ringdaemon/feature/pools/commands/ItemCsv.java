@@ -84,7 +84,7 @@ final class ItemCsv {
   static boolean isOneColumn(String text, Supplier<Set<String>> listed) {
     List<String> first = firstLines(text).stream().map(ItemRows::trimmed).toList();
     return !first.isEmpty()
-        && first.get(0).equalsIgnoreCase("name")
+        && first.getFirst().equalsIgnoreCase("name")
         && first.stream().skip(1).noneMatch(Headings::isCommon)
         && (first.size() == 1 || text.contains("\n\"") || !listed.get().isEmpty());
   }
@@ -113,7 +113,8 @@ final class ItemCsv {
             text,
             Stream.concat(SEPARATORS.stream(), Stream.of(BAR)),
             (cells, below) ->
-                cells.get(0).equals(EscapedCells.NAME) || Headings.isCommonHeader(cells, below));
+                cells.getFirst().equals(EscapedCells.NAME)
+                    || Headings.isCommonHeader(cells, below));
   }
 
   /** The same without the weaker signs, which names can have, too: bars, and common words. */
@@ -165,13 +166,13 @@ final class ItemCsv {
         < Headings.filled(header.cells)) {
       throw items.refusal(header.line, "Two columns have the same heading. Rename one.");
     }
-    if (rows.get(0).line < header.line) {
+    if (rows.getFirst().line < header.line) {
       items.note(
           "The header is on line %d. What stands above it is left out.".formatted(header.line));
     }
     for (Row row : rows) {
       boolean comment =
-          row.cells.size() == 1 && header.cells.size() > 1 && row.cells.get(0).startsWith("#");
+          row.cells.size() == 1 && header.cells.size() > 1 && row.cells.getFirst().startsWith("#");
       // Files that were joined repeat the header.
       if (row.line > header.line && !comment && !row.stripped().cells.equals(header.cells)) {
         add(row, header, position(header, column), items);

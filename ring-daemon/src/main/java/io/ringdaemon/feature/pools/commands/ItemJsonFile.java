@@ -105,12 +105,12 @@ final class ItemJsonFile {
    * pool has items that begin with the same field, or has none and the objects have no names.
    */
   static boolean areNames(List<String> lines, Supplier<Set<String>> listed) {
-    Matcher first = OBJECT_LINE.matcher(lines.isEmpty() ? "" : lines.get(0));
+    Matcher first = OBJECT_LINE.matcher(lines.isEmpty() ? "" : lines.getFirst());
     if (!first.matches() || OtherFormats.reportsError(lines, listed.get())) {
       return false;
     }
     return listed.get().isEmpty()
-        ? lines.size() > 1 && new Outline(lines.get(0), "name").name.isEmpty()
+        ? lines.size() > 1 && new Outline(lines.getFirst(), "name").name.isEmpty()
         : listed.get().stream().anyMatch(item -> item.startsWith(first.group(1)));
   }
 
@@ -125,7 +125,7 @@ final class ItemJsonFile {
       throw items.refusal(
           object.line, "This is the state of a pool. To get its list, use --export.");
     }
-    boolean isList = object.isWrapper() && !ERROR.matcher(object.fields.get(0)).matches();
+    boolean isList = object.isWrapper() && !ERROR.matcher(object.fields.getFirst()).matches();
     if (!isList
         && (object.hasListOfObjects || object.fields.stream().anyMatch(RESPONSE.asMatchPredicate()))
         && object.name.filter(name -> listed.get().contains(name)).isEmpty()) {

@@ -65,7 +65,7 @@ record ListUpload(DaemonClient daemon, String path, PrintWriter err) {
 
   private void awaitRestart() {
     try {
-      var unused = daemon.get("/version");
+      var _ = daemon.get("/version");
     } catch (CommandFailure busyOrAway) {
       return; // the upload has more patience, and then says what is wrong
     }

@@ -124,7 +124,7 @@ final class OtherFormats {
         case IF_SIMILAR ->
             (listed.get().isEmpty() || resembles(evidence, listed.get()))
                 && !reportsError(lines, listed.get())
-                && (!Headings.beginsPrintedTable(lines) || listed.get().contains(lines.get(0)));
+                && (!Headings.beginsPrintedTable(lines) || listed.get().contains(lines.getFirst()));
       };
     }
 
@@ -251,7 +251,7 @@ final class OtherFormats {
       List<Line> evidence = signature.evidence(lines);
       if (!evidence.isEmpty() && !signature.areNames(texts(evidence), texts(lines), listed)) {
         throw rows.refusal(
-            evidence.get(0).number,
+            evidence.getFirst().number,
             "This looks like %s, not like a list. %s If each line is one item, use --format=lines."
                 .formatted(signature.format.what, signature.format.advice));
       }

@@ -68,7 +68,7 @@ final class SheetColumns {
             .filter(column::equalsIgnoreCase)
             .distinct()
             .toList();
-    String heading = similar.size() == 1 ? similar.get(0) : column;
+    String heading = similar.size() == 1 ? similar.getFirst() : column;
     if (!heading.equals(column)) {
       notes.accept(
           "No item has the column %s, so %s is used."

@@ -122,7 +122,7 @@ public final class WorkCommand extends CliCommand {
     port.ifPresent(options::port);
     address.ifPresent(options::address);
     DaemonClient client = daemon.client(ticker());
-    LeasedWork.requireProgram(command.get(0));
+    LeasedWork.requireProgram(command.getFirst());
     var grace = LeasedCommand.Grace.ofService(extra);
     Guard.Mode mode = Guard.Mode.of(quickFailover, stopTime.isPresent());
     try (Guard guard = Guard.start(mode, grace, Guard.Elsewhere.NOWHERE, this::say)) {
@@ -147,7 +147,7 @@ public final class WorkCommand extends CliCommand {
     if (max < 1 || port.filter(number -> number < 1 || number > 65_535).isPresent()) {
       throw usage("--max must be at least 1, and --port from 1 to 65535.");
     }
-    if (command.get(0).contains("{}")) {
+    if (command.getFirst().contains("{}")) {
       throw usage("{} can't be the command itself. Use it in an argument.");
     }
     if (hasItemInScript(command)) {

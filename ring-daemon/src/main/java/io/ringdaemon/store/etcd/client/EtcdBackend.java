@@ -178,7 +178,7 @@ public final class EtcdBackend implements EtcdStore {
     long revision = answer.getHeader().getRevision();
     return answer.isSucceeded()
         ? new WriteResult(true, Stored.value(value, revision, revision))
-        : new WriteResult(false, stored(answer.getGetResponses().get(0).getKvs(), revision));
+        : new WriteResult(false, stored(answer.getGetResponses().getFirst().getKvs(), revision));
   }
 
   private static Stored stored(GetResponse answer) {
@@ -188,7 +188,8 @@ public final class EtcdBackend implements EtcdStore {
   private static Stored stored(List<KeyValue> found, long asOf) {
     return found.isEmpty()
         ? Stored.absent(asOf)
-        : Stored.value(found.get(0).getValue().getBytes(), found.get(0).getModRevision(), asOf);
+        : Stored.value(
+            found.getFirst().getValue().getBytes(), found.getFirst().getModRevision(), asOf);
   }
 
   @Override
@@ -237,7 +238,7 @@ public final class EtcdBackend implements EtcdStore {
 
   @Override
   public Following follow(String key, long asOf, Follower<Stored> follower) {
-    return watch(key, false, asOf, follower, events -> stored(events.get(events.size() - 1)));
+    return watch(key, false, asOf, follower, events -> stored(events.getLast()));
   }
 
   @Override
@@ -275,7 +276,7 @@ public final class EtcdBackend implements EtcdStore {
           if (!answer.isMore()) {
             return CompletableFuture.completedFuture(all);
           }
-          ByteSequence last = answer.getKvs().get(answer.getKvs().size() - 1).getKey();
+          ByteSequence last = answer.getKvs().getLast().getKey();
           return readPages(prefix, last.concat(FIRST_KEY), all, total);
         });
   }
@@ -290,7 +291,7 @@ public final class EtcdBackend implements EtcdStore {
     for (WatchEvent event : events) {
       changed.put(event.getKeyValue().getKey().toString(StandardCharsets.UTF_8), stored(event));
     }
-    long asOf = events.get(events.size() - 1).getKeyValue().getModRevision();
+    long asOf = events.getLast().getKeyValue().getModRevision();
     return new Contents(changed, false, asOf);
   }
 

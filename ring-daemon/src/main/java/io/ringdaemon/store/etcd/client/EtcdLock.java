@@ -190,8 +190,8 @@ public final class EtcdLock extends StoreLock {
     }
 
     private boolean ownsKey(TxnResponse answer) {
-      List<KeyValue> found = answer.getGetResponses().get(0).getKvs();
-      return found.size() == 1 && found.get(0).getCreateRevision() == revision;
+      List<KeyValue> found = answer.getGetResponses().getFirst().getKvs();
+      return found.size() == 1 && found.getFirst().getCreateRevision() == revision;
     }
 
     /** A key that has once been the earliest stays so for as long as it exists. */

@@ -146,7 +146,7 @@ final class EtcdLogin implements ClientInterceptor {
       call.apply(new Metadata());
     } else if (loggingIn || System.nanoTime() - nextLoginAt >= 0) {
       waiting.put(call, credentials);
-      var unused = members.after(maxWait, () -> giveUp(call));
+      var _ = members.after(maxWait, () -> giveUp(call));
       logIn();
     } else {
       fail(call, lastFailure);

@@ -99,7 +99,7 @@ final class EtcdMembers implements ClientInterceptor {
             .setPassword(config.password())
             .build();
     this.endpoints = new EtcdEndpoints(config, this::execute, this::onLookup);
-    this.current = endpoints.members().get(0);
+    this.current = endpoints.members().getFirst();
     thread.setRemoveOnCancelPolicy(true);
   }
 
@@ -165,7 +165,7 @@ final class EtcdMembers implements ClientInterceptor {
 
   /** Runs a task on this class's thread. Any thread. */
   void execute(Runnable task) {
-    var unused = after(Duration.ZERO, task);
+    var _ = after(Duration.ZERO, task);
   }
 
   /** Runs a task on this class's thread after a delay. Any thread. */
@@ -243,7 +243,7 @@ final class EtcdMembers implements ClientInterceptor {
   }
 
   private void survey() {
-    var unused = after(SURVEY, this::survey);
+    var _ = after(SURVEY, this::survey);
     endpoints.members().forEach(endpoints::lookUp);
     if (hasChoice()) {
       endpoints.members().forEach(this::probe);
@@ -252,7 +252,7 @@ final class EtcdMembers implements ClientInterceptor {
 
   private void checkSilence() {
     long left = answeredAt + MAX_SILENCE.toNanos() - System.nanoTime();
-    var unused = after(left > 0 ? Duration.ofNanos(left) : MAX_SILENCE, this::checkSilence);
+    var _ = after(left > 0 ? Duration.ofNanos(left) : MAX_SILENCE, this::checkSilence);
     if (left > 0) {
       return;
     }
@@ -280,14 +280,14 @@ final class EtcdMembers implements ClientInterceptor {
       started.isFirst = awaitsFirstChoice();
       search = started;
       probe(current);
-      var unused = after(PATIENCE, () -> probeAllDuring(started));
+      var _ = after(PATIENCE, () -> probeAllDuring(started));
     }
   }
 
   /** Repeats, because members fail their probes while they elect a leader. */
   private void probeAllDuring(Search started) {
     if (search == started) {
-      var unused = after(PATIENCE, () -> probeAllDuring(started));
+      var _ = after(PATIENCE, () -> probeAllDuring(started));
       endpoints.members().forEach(this::probe);
       conclude();
     }
@@ -417,6 +417,6 @@ final class EtcdMembers implements ClientInterceptor {
   /** Fails all calls. The thread ends once it has reported that. */
   void close() {
     endpoints.close();
-    var unused = after(TIME_TO_CLOSE, thread::shutdownNow);
+    var _ = after(TIME_TO_CLOSE, thread::shutdownNow);
   }
 }

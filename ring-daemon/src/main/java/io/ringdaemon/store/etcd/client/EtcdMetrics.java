@@ -52,8 +52,7 @@ final class EtcdMetrics implements SpaceWatch {
     this.config = config;
     this.member = member;
     Runnable task = TaskFailures.OFF_THE_LOOP.guarded("the check of etcd's space", this::check);
-    var unused =
-        thread.scheduleWithFixedDelay(task, 0, SHORT_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+    var _ = thread.scheduleWithFixedDelay(task, 0, SHORT_INTERVAL.toSeconds(), TimeUnit.SECONDS);
   }
 
   @Override

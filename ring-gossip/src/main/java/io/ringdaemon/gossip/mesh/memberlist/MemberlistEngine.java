@@ -399,7 +399,7 @@ public final class MemberlistEngine implements MeshEngine {
         peers.reachableMembers().stream()
             .filter(member -> member.address().startsWith(host + ":"))
             .toList();
-    return members.size() == 1 ? members.get(0).peer() : NodeLife.UNKNOWN;
+    return members.size() == 1 ? members.getFirst().peer() : NodeLife.UNKNOWN;
   }
 
   private static String labelText(String label) {

@@ -24,7 +24,6 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateExecutor;
-import io.netty.util.concurrent.ScheduledFuture;
 import io.ringdaemon.gossip.mesh.MeshException;
 import io.ringdaemon.gossip.mesh.security.ConnectionFailure;
 import io.ringdaemon.gossip.mesh.security.Credentials;
@@ -267,7 +266,7 @@ final class NettyTransport extends NettyNetwork {
 
           @Override
           public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            ChannelFuture unused = context.close();
+            var _ = context.close();
           }
         },
         channel -> {
@@ -284,11 +283,11 @@ final class NettyTransport extends NettyNetwork {
   private static void endOutput(Channel channel) {
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     if (tls == null) {
-      ChannelFuture unused = ((DuplexChannel) channel).shutdownOutput();
+      var _ = ((DuplexChannel) channel).shutdownOutput();
     } else {
       tls.closeOutbound()
           .addListener(sent -> {
-            ChannelFuture unused = ((DuplexChannel) channel).shutdownOutput();
+            var _ = ((DuplexChannel) channel).shutdownOutput();
           });
     }
   }
@@ -302,13 +301,13 @@ final class NettyTransport extends NettyNetwork {
         timeout,
         asking,
         channel -> {
-          ScheduledFuture<?> unused =
+          var _ =
               group
                   .next()
                   .schedule(
                       () -> {
                         asking.fail("no answer within " + timeout.toMillis() + " ms", false);
-                        ChannelFuture unusedClose = channel.close();
+                        var _ = channel.close();
                       },
                       timeout.toNanos(),
                       TimeUnit.NANOSECONDS);
@@ -384,12 +383,12 @@ final class NettyTransport extends NettyNetwork {
             CONNECT_TIMEOUT,
             ImmediateExecutor.INSTANCE);
         channel.pipeline().addLast(handler.get());
-        ScheduledFuture<?> unused =
+        var _ =
             channel
                 .eventLoop()
                 .schedule(
                     () -> {
-                      ChannelFuture unusedClose = channel.close();
+                      var _ = channel.close();
                     },
                     LIFETIME.toNanos(),
                     TimeUnit.NANOSECONDS);
@@ -543,7 +542,7 @@ final class NettyTransport extends NettyNetwork {
         complete = true;
         receiver.failed(host, failure);
       }
-      ChannelFuture unused = context.close();
+      var _ = context.close();
     }
 
     @Override
@@ -573,7 +572,7 @@ final class NettyTransport extends NettyNetwork {
       } else if (!(cause instanceof IOException) && !TlsFailures.concerns(cause)) {
         fail(context, ConnectionFailure.of("malformed"));
       }
-      ChannelFuture unused = context.close();
+      var _ = context.close();
     }
   }
 
@@ -603,7 +602,7 @@ final class NettyTransport extends NettyNetwork {
         fail("memory", false);
       }
       if (done) {
-        ChannelFuture unused = context.close();
+        var _ = context.close();
         return;
       }
       try {
@@ -612,12 +611,12 @@ final class NettyTransport extends NettyNetwork {
             .ifPresent(answered -> {
               done = true;
               answer.answered(answered);
-              ChannelFuture unused = context.close();
+              var _ = context.close();
             });
       } catch (MalformedValueException e) {
         String why = reader.failure(Side.DIALER).description();
         fail(why.isEmpty() ? "answers with something else than gossip" : why, true);
-        ChannelFuture unused = context.close();
+        var _ = context.close();
       }
     }
 
@@ -636,7 +635,7 @@ final class NettyTransport extends NettyNetwork {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       failure(cause).ifPresent(failure -> fail(failure.description(), true));
-      ChannelFuture unused = context.close();
+      var _ = context.close();
     }
   }
 }

@@ -54,7 +54,7 @@ final class PacketCodec {
    * and none is longer than {@link #MAX_PART}.
    */
   static byte[] encode(Envelope envelope, List<byte[]> messages, boolean checksum) {
-    byte[] content = messages.size() == 1 ? messages.get(0) : compound(messages);
+    byte[] content = messages.size() == 1 ? messages.getFirst() : compound(messages);
     if (checksum) {
       CRC32 crc = new CRC32();
       crc.update(content);

@@ -197,7 +197,7 @@ final class Swim {
   private void send(Endpoint to, Message message) {
     List<byte[]> parts = new ArrayList<>();
     parts.add(MessageCodec.encode(message));
-    int room = packetBytes - parts.get(0).length - CHECKED_AND_SEVERAL;
+    int room = packetBytes - parts.getFirst().length - CHECKED_AND_SEVERAL;
     parts.addAll(members.news(room, PacketCodec.MAX_PARTS - 1));
     add(new Directive.Send(to, parts, false));
   }

@@ -160,7 +160,7 @@ public final class PeerMesh implements Mesh {
 
               @Override
               public void peer(String address, String name) {
-                var unused = contact(address, name);
+                var _ = contact(address, name);
               }
             });
     joins = new JoinRequests(world, resolver, engine::contact);

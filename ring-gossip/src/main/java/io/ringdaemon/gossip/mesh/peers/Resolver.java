@@ -68,7 +68,7 @@ public final class Resolver {
       return answer;
     }
     var timer = world.loop().after(TIMEOUT, () -> answer.complete(latest(seeds)));
-    var unused =
+    var _ =
         CompletableFuture.allOf(open)
             .thenRun(() -> {
               timer.cancel();
@@ -236,7 +236,7 @@ public final class Resolver {
       List<String> shuffled = sample(byText.keySet(), SAMPLE, world.chance());
       open = shuffled.size();
       for (String text : shuffled) {
-        DnsClient.Target target = byText.getOrDefault(text, targets.get(0));
+        DnsClient.Target target = byText.getOrDefault(text, targets.getFirst());
         int port = seed.port() == 0 ? target.port() : seed.port();
         ips(target.host())
             .whenComplete((ips, failure) ->

@@ -82,7 +82,7 @@ final class GossipRounds implements GossipProtocol {
   }
 
   private void plan() {
-    Disposable unused = thread.schedule(this::run, intervalMillis, TimeUnit.MILLISECONDS);
+    var _ = thread.schedule(this::run, intervalMillis, TimeUnit.MILLISECONDS);
   }
 
   private void run() {

@@ -115,7 +115,7 @@ final class PathTests {
 
     private void askHelpers() {
       long asked = world.nanoTime();
-      var unused =
+      var _ =
           probes
               .findRelay(helpers.get(), address, step.multipliedBy(2))
               .thenAccept(relay -> {

@@ -114,7 +114,7 @@ public final class Probes {
    */
   void confirm(SwimMember member, Duration timeout, Wire wire, Consumer<Boolean> answered) {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
-    var unused = result.thenAccept(answer -> world.loop().execute(() -> answered.accept(answer)));
+    var _ = result.thenAccept(answer -> world.loop().execute(() -> answered.accept(answer)));
     world
         .loop()
         .after(

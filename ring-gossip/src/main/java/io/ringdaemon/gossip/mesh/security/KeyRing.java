@@ -79,7 +79,7 @@ public final class KeyRing implements Credentials {
       if (!encoded.isEmpty()) {
         add(keys, new Key(decoded(file, number, encoded)), file, number);
         if (next.isEmpty() && line.strip().endsWith(" " + NEXT)) {
-          next = Optional.of(keys.get(keys.size() - 1).toString());
+          next = Optional.of(keys.getLast().toString());
         }
       }
     }
@@ -130,7 +130,7 @@ public final class KeyRing implements Credentials {
 
   /** The key that encrypts. */
   Key first() {
-    return keys.get(0);
+    return keys.getFirst();
   }
 
   List<Key> all() {

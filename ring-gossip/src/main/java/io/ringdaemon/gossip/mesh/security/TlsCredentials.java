@@ -61,8 +61,8 @@ public record TlsCredentials(
           client(tls, key, own, trusted),
           tls.serverName(),
           !tls.insecureSkipVerify(),
-          chain.get(0).getNotAfter().toInstant(),
-          chain.get(0).getSubjectX500Principal().getName());
+          chain.getFirst().getNotAfter().toInstant(),
+          chain.getFirst().getSubjectX500Principal().getName());
     } catch (SSLException | IllegalArgumentException e) {
       throw new SecretFileException(tls.certificate(), "can't be used: " + e.getMessage());
     }
@@ -75,7 +75,7 @@ public record TlsCredentials(
 
   private static void requirePair(
       Path certificate, List<X509Certificate> chain, Path keyFile, PrivateKey key) {
-    if (!fit(key, chain.get(0).getPublicKey())) {
+    if (!fit(key, chain.getFirst().getPublicKey())) {
       throw new SecretFileException(
           keyFile, "not the key of the first certificate in " + certificate);
     }

@@ -198,7 +198,7 @@ class MeshStressTest {
 
   private static void awaitQuietly(CountDownLatch release) {
     try {
-      boolean unused = release.await(60, TimeUnit.SECONDS);
+      var _ = release.await(60, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -162,7 +162,7 @@ final class DnsServer implements AutoCloseable {
           new DatagramDnsResponse(
               /* sender= */ query.recipient(), /* recipient= */ query.sender(), query.id());
       if (answer(query, response, mostByUdp)) {
-        var unused = context.writeAndFlush(response);
+        var _ = context.writeAndFlush(response);
       }
     }
   }
@@ -173,7 +173,7 @@ final class DnsServer implements AutoCloseable {
       overTcp.incrementAndGet();
       DnsResponse response = new DefaultDnsResponse(query.id());
       if (answer(query, response, Integer.MAX_VALUE)) {
-        var unused = context.writeAndFlush(response);
+        var _ = context.writeAndFlush(response);
       }
     }
   }

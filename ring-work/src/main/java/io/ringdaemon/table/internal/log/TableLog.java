@@ -191,14 +191,14 @@ public final class TableLog<V> {
     if (mayHaveLog) {
       files.deleteLog();
     }
-    return FileHeader.contentLength(file.get(0));
+    return FileHeader.contentLength(file.getFirst());
   }
 
   /** Adds an empty record, so that later damage to the last change isn't taken for a power loss. */
   public void seal() throws IOException {
     Open open = log;
     if (open != null && !open.isSealed) {
-      var unused = append(open, new byte[0]);
+      var _ = append(open, new byte[0]);
     }
   }
 }

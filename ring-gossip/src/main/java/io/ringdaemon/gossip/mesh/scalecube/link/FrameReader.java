@@ -1,7 +1,6 @@
 package io.ringdaemon.gossip.mesh.scalecube.link;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.TooLongFrameException;
@@ -128,7 +127,7 @@ final class FrameReader extends ChannelInboundHandlerAdapter {
     ChannelHandlerContext own = context;
     if (own != null) {
       own.fireUserEventTriggered(ConnectionFailure.of("memory"));
-      ChannelFuture unused = own.close();
+      var _ = own.close();
     }
   }
 

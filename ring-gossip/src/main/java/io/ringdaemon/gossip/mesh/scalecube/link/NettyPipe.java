@@ -2,14 +2,12 @@ package io.ringdaemon.gossip.mesh.scalecube.link;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.concurrent.ScheduledFuture;
 import io.ringdaemon.gossip.mesh.security.ConnectionFailure;
 import io.ringdaemon.gossip.mesh.security.Credentials;
 import io.ringdaemon.gossip.mesh.security.TlsFailures;
@@ -117,7 +115,7 @@ final class NettyPipe extends SimpleChannelInboundHandler<byte[]> implements Wir
       broken(
           ConnectionFailure.of(cause instanceof TooLongFrameException ? "oversized" : "malformed"));
     }
-    ChannelFuture unused = context.close();
+    var _ = context.close();
   }
 
   /** Reports only the first failure, because closing can cause more. */
@@ -172,18 +170,18 @@ final class NettyPipe extends SimpleChannelInboundHandler<byte[]> implements Wir
 
   private void closeAfterWrites() {
     if (!channel.isWritable()) {
-      ChannelFuture unused = channel.close();
+      var _ = channel.close();
       return;
     }
     // An empty write completes after everything before it has; a peer that doesn't read can't delay
     // the end.
     channel.writeAndFlush(channel.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
-    ScheduledFuture<?> unused =
+    var _ =
         channel
             .eventLoop()
             .schedule(
                 () -> {
-                  ChannelFuture unusedClose = channel.close();
+                  var _ = channel.close();
                 },
                 1,
                 TimeUnit.SECONDS);

@@ -71,7 +71,7 @@ final class NettyRelay {
             room.release();
           }
         };
-    var unused = timers.schedule(expiry, Wire.TICKET_LIFE.toMillis(), TimeUnit.MILLISECONDS);
+    var _ = timers.schedule(expiry, Wire.TICKET_LIFE.toMillis(), TimeUnit.MILLISECONDS);
     return true;
   }
 
@@ -86,7 +86,7 @@ final class NettyRelay {
           Address to = tickets.remove(in.skipBytes(1).readLong());
           in.skipBytes(in.readableBytes()); // a caller sends no more before it is answered
           if (to == null) {
-            ChannelFuture unused = context.close();
+            var _ = context.close();
           } else {
             connect(context.channel(), to);
           }
@@ -115,11 +115,11 @@ final class NettyRelay {
     pipeline.addLast(new Copier(member));
     dialing.addListener(done -> {
       if (done.isSuccess()) {
-        ChannelFuture unused = caller.writeAndFlush(Unpooled.wrappedBuffer(new byte[] {MARK}));
+        var _ = caller.writeAndFlush(Unpooled.wrappedBuffer(new byte[] {MARK}));
         caller.read();
         member.read();
       } else {
-        ChannelFuture unused = caller.close();
+        var _ = caller.close();
       }
     });
   }
@@ -145,7 +145,7 @@ final class NettyRelay {
             if (written.isSuccess()) {
               from.read();
             } else {
-              ChannelFuture unused = from.close();
+              var _ = from.close();
             }
           });
     }
@@ -155,13 +155,13 @@ final class NettyRelay {
       if (to.isActive()) {
         to.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
       } else {
-        ChannelFuture unused = to.close();
+        var _ = to.close();
       }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext from, Throwable reset) {
-      ChannelFuture unused = from.close();
+      var _ = from.close();
     }
   }
 
@@ -174,16 +174,14 @@ final class NettyRelay {
     return new ChannelInboundHandlerAdapter() {
       @Override
       public void channelActive(ChannelHandlerContext context) {
-        ChannelFuture unused =
-            context.writeAndFlush(context.alloc().buffer().writeByte(MARK).writeLong(ticket));
+        var _ = context.writeAndFlush(context.alloc().buffer().writeByte(MARK).writeLong(ticket));
         Runnable giveUp =
             () -> {
               if (!context.isRemoved()) {
-                ChannelFuture unusedClose = context.close();
+                var _ = context.close();
               }
             };
-        var unusedTimer =
-            context.executor().schedule(giveUp, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = context.executor().schedule(giveUp, timeout.toMillis(), TimeUnit.MILLISECONDS);
       }
 
       @Override
@@ -195,7 +193,7 @@ final class NettyRelay {
           context.pipeline().remove(this);
           connected.accept(context.channel());
         } else {
-          ChannelFuture unused = context.close();
+          var _ = context.close();
         }
       }
 
@@ -206,7 +204,7 @@ final class NettyRelay {
 
       @Override
       public void exceptionCaught(ChannelHandlerContext context, Throwable reset) {
-        ChannelFuture unused = context.close();
+        var _ = context.close();
       }
     };
   }

@@ -13,7 +13,6 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
-import io.netty.util.concurrent.ScheduledFuture;
 import io.ringdaemon.gossip.mesh.security.Credentials;
 import io.ringdaemon.gossip.mesh.security.PeerCheck;
 import io.ringdaemon.gossip.mesh.security.Side;
@@ -161,7 +160,7 @@ public final class NettyWire extends NettyNetwork implements Wire {
   @Override
   public void later(Duration delay, Runnable task) {
     try {
-      ScheduledFuture<?> unused = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       return; // it is being closed
     }
