@@ -212,6 +212,6 @@ public final class RingCodec implements Codec<RingDesc> {
 
   /** One instance with an impossible time must not hide all others. */
   private static long time(long seconds) {
-    return Math.max(0, Math.min(seconds, DateLimit.LATEST));
+    return Math.clamp(seconds, 0, DateLimit.LATEST);
   }
 }

@@ -79,7 +79,7 @@ final class TokenIndex {
   /** About one token a bucket, in a table of at most 1 MiB: a larger one leaves the L2 cache. */
   private static int bits(int size) {
     int last = Math.max(0, size - 1);
-    return Math.max(8, Math.min(18, Integer.SIZE - Integer.numberOfLeadingZeros(last)));
+    return Math.clamp(Integer.SIZE - Integer.numberOfLeadingZeros(last), 8, 18);
   }
 
   private static int[] padded(int size) {

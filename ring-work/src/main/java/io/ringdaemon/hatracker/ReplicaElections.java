@@ -568,7 +568,7 @@ public final class ReplicaElections implements Elections {
   }
 
   private void learn(HaSighting seen) {
-    long age = Math.max(0, Math.min(MAX_AGE_MILLIS, seen.getAgeMillis()));
+    long age = Math.clamp(seen.getAgeMillis(), 0, MAX_AGE_MILLIS);
     long nanos = world.nanoTime() - TimeUnit.MILLISECONDS.toNanos(age);
     if (!seen.getReplica().isEmpty()) {
       tracker.seenElsewhere(

@@ -247,8 +247,7 @@ final class Skips {
     int entry = entryFor(job, skip);
     if (entry >= 0) {
       JobSkip known = job.getSkips(entry);
-      long interval =
-          Math.max(MIN_SKIP_INTERVAL, Math.min(Turns.length(request), MAX_SKIP_INTERVAL));
+      long interval = Math.clamp(Turns.length(request), MIN_SKIP_INTERVAL, MAX_SKIP_INTERVAL);
       boolean recent = Math.abs(now - known.getLast()) < interval;
       boolean byDue = skip.getLastDue() > 0 && known.getLastDue() > 0;
       if (byDue

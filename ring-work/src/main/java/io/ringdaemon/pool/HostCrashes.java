@@ -93,7 +93,7 @@ final class HostCrashes {
         .max()
         .ifPresent(next::setLasted);
     if (next.getCrashes() >= TOO_MANY && (before.getPause() == 0 || worker.getPaused() == 0)) {
-      next.setPause(Math.min(MAX_PAUSE, Math.max(FIRST_PAUSE, 4 * before.getPause())));
+      next.setPause(Math.clamp(4 * before.getPause(), FIRST_PAUSE, MAX_PAUSE));
     }
     PoolHost host = next.build();
     hosts.remove(before);

@@ -62,7 +62,7 @@ final class PoolPolicy implements Policy {
   /** So the worker was the cause. It is the last choice, for a time that doubles. */
   @Override
   public PoolWorker onRecoveredElsewhere(PoolWorker worker, long version) {
-    long pause = Math.min(MAX_PAUSE, Math.max(FIRST_PAUSE, 2 * worker.getPause()));
+    long pause = Math.clamp(2 * worker.getPause(), FIRST_PAUSE, MAX_PAUSE);
     return worker.getPaused() != 0
         ? worker
         : worker.toBuilder().setPaused(version).setPause(pause).build();

@@ -78,7 +78,7 @@ final class Setbacks {
   }
 
   static int secondsSince(Grant grant, long date) {
-    return (int) Math.max(0, Math.min(History.STEADY, (date - grant.epoch()) / 1_000));
+    return Math.clamp((date - grant.epoch()) / 1_000, 0, History.STEADY);
   }
 
   /** The work has ended without being told to, and without a failure. */
@@ -104,8 +104,7 @@ final class Setbacks {
     History history = of(item).ended(secondsSince(grant, version));
     put(
         item,
-        history.paused(
-            Math.max(1, Math.min(MAX_PAUSE, 2 * history.pause())), version, grant.worker()));
+        history.paused(Math.clamp(2 * history.pause(), 1, MAX_PAUSE), version, grant.worker()));
     fail(item, grant.worker(), reason);
   }
 

@@ -143,8 +143,7 @@ final class TimelineDraft {
     boolean termsChange = !ended.isEmpty() || !list.equals(before.items());
     boolean eventsChange = !ended.isEmpty() || !arrivals.isEmpty() || elected.isPresent();
     if (termsChange || eventsChange) {
-      int share =
-          Math.max(MIN_SHARE, Math.min(MAX_SHARE, SHARED_BYTES / (room.others().size() + 1)));
+      int share = Math.clamp(SHARED_BYTES / (room.others().size() + 1), MIN_SHARE, MAX_SHARE);
       int part = Math.min(share, MAX_PART_BYTES);
       List<Move> earlier = before.timeline().moves();
       if (termsChange) {

@@ -45,7 +45,7 @@ final class Cursor {
   /** The part has arrived, and the next one is due. */
   void advance(String next, long now) {
     from = next;
-    pause = Math.max(MIN_PAUSE, Math.min(MAX_PAUSE, 2 * (now - begunAt)));
+    pause = Math.clamp(2 * (now - begunAt), MIN_PAUSE, MAX_PAUSE);
     begunAt = now;
     dueAt = now;
   }

@@ -50,7 +50,7 @@ public final class Json {
 
     /** A number of milliseconds. At most a year, so that sums of nanoseconds can't overflow. */
     public Duration millis(String name) throws IOException {
-      return Duration.ofMillis(Math.max(0, Math.min(MAX_MILLIS, number(name))));
+      return Duration.ofMillis(Math.clamp(number(name), 0, MAX_MILLIS));
     }
 
     public Fields object(String name) throws IOException {

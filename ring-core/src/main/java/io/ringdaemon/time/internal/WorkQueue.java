@@ -259,7 +259,7 @@ public final class WorkQueue {
     loop.after(
         Duration.ZERO,
         () -> {
-          slice = Math.max(MIN_SLICE, Math.min(MAX_SLICE, loop.nanoTime() - began));
+          slice = Math.clamp(loop.nanoTime() - began, MIN_SLICE, MAX_SLICE);
           spent = 0;
           runSlice();
         });

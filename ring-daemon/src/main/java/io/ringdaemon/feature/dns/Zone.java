@@ -79,7 +79,7 @@ record Zone(DaemonState state) {
     response.setCode(code).setAuthoritativeAnswer(known).addRecord(DnsSection.QUESTION, question);
     int room =
         response instanceof DatagramDnsResponse
-            ? Math.max(MIN_UDP, Math.min(MAX_UDP, udpSize.orElse(0)))
+            ? Math.clamp(udpSize.orElse(0), MIN_UDP, MAX_UDP)
             : MAX_TCP;
     room -= MESSAGE_BYTES + question.name().length();
     entries.sort(Comparator.comparing(Entry::section));

@@ -101,7 +101,7 @@ final class EventLog {
     long now = millis();
     open.forEach((identity, entry) -> {
       if (entry.isDue(now)) {
-        entry.pause = Math.min(MAX_PAUSE, Math.max(FIRST_PAUSE, 2 * entry.pause));
+        entry.pause = Math.clamp(2 * entry.pause, FIRST_PAUSE, MAX_PAUSE);
         entry.due = now + entry.pause;
         write(identity, entry);
       }

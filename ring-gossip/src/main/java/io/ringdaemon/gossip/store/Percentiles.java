@@ -17,7 +17,7 @@ public final class Percentiles {
 
   /** Records a duration. Negative ones count as zero, those over an hour as an hour. */
   public void record(long nanos) {
-    durations.recordValue(Math.max(0, Math.min(MAX, nanos)));
+    durations.recordValue(Math.clamp(nanos, 0, MAX));
   }
 
   /** Everything recorded since the start. */

@@ -89,7 +89,7 @@ final class DigestCodec {
         name(proto.getName()),
         proto.getLife(),
         proto.getLeft(),
-        Math.max(0, Math.min(MAX_AGO, proto.getAgoMillis())));
+        Math.clamp(proto.getAgoMillis(), 0, MAX_AGO));
   }
 
   static io.ringdaemon.proto.Buckets encode(Buckets buckets) {

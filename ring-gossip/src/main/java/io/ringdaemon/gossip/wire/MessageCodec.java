@@ -122,7 +122,7 @@ public final class MessageCodec {
           state.getBasis() == ClockState.Basis.UNRECOGNIZED
               ? ClockReading.Basis.UNCHECKED
               : ClockReading.Basis.valueOf(state.getBasis().name());
-      long error = Math.max(-LATEST_CLOCK, Math.min(LATEST_CLOCK, state.getError()));
+      long error = Math.clamp(state.getError(), -LATEST_CLOCK, LATEST_CLOCK);
       return sender.getClock() <= 0 || sender.getClock() > LATEST_CLOCK
           ? Optional.empty()
           : Optional.of(new ClockReading(sender.getClock(), error, basis, state.getUnset()));

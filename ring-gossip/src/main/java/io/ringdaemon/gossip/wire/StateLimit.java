@@ -7,7 +7,7 @@ import io.ringdaemon.internal.Heap;
  * they take a multiple of that. So the limit grows with the heap.
  */
 public final class StateLimit {
-  public static final int BYTES = (int) Math.max(8 << 20, Math.min(64 << 20, Heap.FOR_LIMITS / 16));
+  public static final int BYTES = Math.clamp(Heap.FOR_LIMITS / 16, 8 << 20, 64 << 20);
 
   private StateLimit() {}
 }

@@ -51,7 +51,7 @@ public final class HttpServer {
   }
 
   /** Number of event loops. Each connection belongs to one of them. */
-  static final int LOOPS = Math.max(2, Math.min(4, NettyRuntime.availableProcessors()));
+  static final int LOOPS = Math.clamp(NettyRuntime.availableProcessors(), 2, 4);
 
   private static final int MAX_ACCEPTED_AT_ONCE = 128;
   private final HttpLimits limits;

@@ -10,7 +10,7 @@ public final class HealthScore {
   private volatile int value;
 
   public void add(int change) {
-    value = Math.max(0, Math.min(MAX, value + change));
+    value = Math.clamp(value + change, 0, MAX);
   }
 
   public int value() {
