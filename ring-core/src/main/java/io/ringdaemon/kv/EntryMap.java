@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> the map itself, as in {@code class Things extends EntryMap<Thing, Things>}
  */
+@SuppressWarnings(
+    "ReferenceEquality") // versions of a map share the ids and entries that are unchanged
 public abstract class EntryMap<E extends EntryMap.Entry<E>, V extends EntryMap<E, V>>
     implements Mergeable<V> {
   /** An entry of a map. Immutable. */

@@ -15,6 +15,7 @@ import java.util.RandomAccess;
  *
  * <p><b>Threading:</b> immutable; any thread.
  */
+@SuppressWarnings("ReferenceEquality") // finds what two versions share, without reading it
 public final class SharedList<E> extends AbstractList<E> implements RandomAccess {
   private static final int BITS = 4;
   private static final int WIDTH = 1 << BITS;

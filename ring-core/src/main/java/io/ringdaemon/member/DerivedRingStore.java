@@ -78,7 +78,7 @@ final class DerivedRingStore implements KvStore {
         ? options
         : RingOptions.ofApplications(
             name,
-            Collections.max(all, Comparator.comparing(Registrant::replicas)).replicas(),
+            Collections.max(all, Comparator.comparingInt(Registrant::replicas)).replicas(),
             Collections.max(all, Comparator.comparing(Registrant::spread)).spread());
   }
 

@@ -3,7 +3,6 @@ package io.ringdaemon.replication;
 import static io.ringdaemon.replication.Script.done;
 import static io.ringdaemon.replication.Script.error;
 import static io.ringdaemon.replication.Script.set;
-import static io.ringdaemon.replication.Script.values;
 import static io.ringdaemon.replication.Script.zones;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,7 +31,7 @@ class QuorumCallTest {
     script.succeed("c");
     assertThat(done(call.result())).isFalse();
     script.succeed("a");
-    assertThat(values(call.result())).containsExactly("a", "c");
+    assertThat(Script.values(call.result())).containsExactly("a", "c");
     assertThat(script.cancelled()).contains("b");
     assertThat(script.cleaned).isEmpty();
   }
@@ -41,7 +40,7 @@ class QuorumCallTest {
   void aLateResultIsCleanedUp() {
     QuorumCall<String> call = script.untilQuorum(set("a b c", 1), script.options());
     script.succeed("a", "b", "c");
-    assertThat(values(call.result())).containsExactly("a", "b");
+    assertThat(Script.values(call.result())).containsExactly("a", "b");
     assertThat(script.cleaned).containsExactly("c");
   }
 
@@ -73,8 +72,9 @@ class QuorumCallTest {
 
   @Test
   void anEmptySetSucceedsAtOnceWithNothing() {
-    assertThat(values(script.untilQuorum(set("", 0), script.options()).result())).isEmpty();
-    assertThat(values(script.untilQuorum(zones("", 0), script.options()).result())).isEmpty();
+    assertThat(Script.values(script.untilQuorum(set("", 0), script.options()).result())).isEmpty();
+    assertThat(Script.values(script.untilQuorum(zones("", 0), script.options()).result()))
+        .isEmpty();
   }
 
   @Test
@@ -107,7 +107,7 @@ class QuorumCallTest {
     script.fail(script.asked.get(1));
     assertThat(script.asked).hasSize(4);
     script.succeed(script.asked.get(2), script.asked.get(3));
-    assertThat(values(call.result())).hasSize(2);
+    assertThat(Script.values(call.result())).hasSize(2);
   }
 
   @Test
@@ -136,7 +136,7 @@ class QuorumCallTest {
     assertThat(script.asked).hasSize(4);
     assertThat(script.node.waiting()).as("timers").isZero();
     script.succeed("a", "b");
-    assertThat(values(call.result())).containsExactly("a", "b");
+    assertThat(Script.values(call.result())).containsExactly("a", "b");
   }
 
   @Test
@@ -154,7 +154,7 @@ class QuorumCallTest {
     script.succeed("a1", "b1", "c1", "c2");
     assertThat(done(call.result())).isFalse();
     script.succeed("b2");
-    assertThat(values(call.result())).containsExactly("b1", "b2", "c1", "c2");
+    assertThat(Script.values(call.result())).containsExactly("b1", "b2", "c1", "c2");
     assertThat(script.cleaned).containsExactly("a1");
     script.succeed("a2");
     assertThat(script.cleaned).containsExactly("a1", "a2");
@@ -168,7 +168,7 @@ class QuorumCallTest {
     script.fail("b2");
     assertThat(done(call.result())).isFalse();
     script.succeed("a1", "a2", "c1", "c2");
-    assertThat(values(call.result())).containsExactly("a1", "a2", "c1", "c2");
+    assertThat(Script.values(call.result())).containsExactly("a1", "a2", "c1", "c2");
   }
 
   @Test
@@ -215,7 +215,7 @@ class QuorumCallTest {
     assertThat(script.asked).endsWith("b1", "b2").hasSize(6);
     script.fail("a2");
     script.succeed("b1", "b2", "c1", "c2");
-    assertThat(values(call.result())).containsExactly("b1", "b2", "c1", "c2");
+    assertThat(Script.values(call.result())).containsExactly("b1", "b2", "c1", "c2");
   }
 
   @Test
@@ -291,7 +291,7 @@ class QuorumCallTest {
                   return CompletableFuture.completedFuture(instance.id());
                 },
                 script.options()));
-    assertThat(values(call.result())).containsExactly("a", "c");
+    assertThat(Script.values(call.result())).containsExactly("a", "c");
   }
 
   @Test
@@ -301,6 +301,6 @@ class QuorumCallTest {
     script.open.get("b").complete("b");
     assertThat(done(call.result())).isFalse();
     script.time.runFor(Duration.ZERO);
-    assertThat(values(call.result())).containsExactly("a", "b");
+    assertThat(Script.values(call.result())).containsExactly("a", "b");
   }
 }

@@ -50,7 +50,7 @@ class NextRingTest {
       ReplicationSet set = ring.owners(key, operation);
       List<String> owners = new ArrayList<>(List.of("" + set.maxErrors()));
       set.instances().forEach(one -> owners.add(one.id()));
-      return owners;
+      return List.copyOf(owners);
     } catch (EmptyRingException | TooFewHealthyInstancesException e) {
       return List.of(String.valueOf(e.getMessage()));
     }

@@ -23,6 +23,7 @@ import io.ringdaemon.time.World;
 import io.ringdaemon.time.internal.SilenceClock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -616,6 +617,6 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     missing.keySet().retainAll(needed);
     long now = sessionTime();
     needed.removeIf(node -> now - missing.computeIfAbsent(node, any -> now) < RESTART);
-    return needed;
+    return Collections.unmodifiableSet(needed);
   }
 }

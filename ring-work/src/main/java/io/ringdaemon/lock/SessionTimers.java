@@ -63,7 +63,7 @@ final class SessionTimers {
     }
     timers.clear();
     timers.putAll(current);
-    return expired;
+    return List.copyOf(expired);
   }
 
   /** How many milliseconds a session has left; 0 if that is unknown. */

@@ -28,11 +28,12 @@ record WithoutGossip(Supplier<Ring> ring, boolean fenced) {
 
   /** Empty if there is none. */
   Optional<PoolResult> refusal(PoolKind kind) {
-    String why =
-        "These daemons can't keep %s in etcd or Consul: %s. Set memberlist.join_through_store, or forget those that are gone.";
     return Optional.of(String.join(", ", ids().stream().limit(MAX_NAMES).toList()))
         .filter(names -> !names.isEmpty())
         .map(names ->
-            Decisions.of(PoolResult.Decision.REFUSED, why.formatted(kind.plural(), names)));
+            Decisions.of(
+                PoolResult.Decision.REFUSED,
+                "These daemons can't keep %s in etcd or Consul: %s. Set memberlist.join_through_store, or forget those that are gone."
+                    .formatted(kind.plural(), names)));
   }
 }

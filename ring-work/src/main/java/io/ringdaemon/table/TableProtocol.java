@@ -317,7 +317,7 @@ final class TableProtocol {
     }
     List<Directive> todo = new ArrayList<>(stepDown());
     todo.addAll(acceptor.obey(leader, message));
-    return todo;
+    return List.copyOf(todo);
   }
 
   private List<Directive> onAnswer(NodeLife from, TableMessage answer, long now) {

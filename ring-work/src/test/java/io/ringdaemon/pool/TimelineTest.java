@@ -8,6 +8,7 @@ import io.ringdaemon.pool.internal.PoolEvent;
 import io.ringdaemon.pool.internal.Term;
 import io.ringdaemon.pool.internal.Timeline;
 import io.ringdaemon.pool.internal.Timeline.Move;
+import io.ringdaemon.proto.PoolCause;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolRenewal;
@@ -210,7 +211,7 @@ class TimelineTest {
             .addWorkers("a")
             .addHosts("h")
             .addHolders(0)
-            .addCausesValue(1)
+            .addCauses(PoolCause.POOL_CAUSE_LEFT)
             .addEnds(2)
             .addLengths(1)
             .addSizes(1)

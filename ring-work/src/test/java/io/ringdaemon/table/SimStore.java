@@ -118,6 +118,7 @@ public final class SimStore {
   }
 
   /** One process's connection. */
+  @SuppressWarnings("ReferenceEquality") // each hold of the lock is an object of its own
   public final class Client implements TableBackend, LeaderLock {
     private final String name;
     private final VirtualTime.Node loop;

@@ -38,6 +38,7 @@ final class Boot3Health implements FactoryBean<Object> {
         indicator.getClassLoader(), new Class<?>[] {indicator}, this::invoke);
   }
 
+  @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
   private Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
       throws Throwable {
     return switch (method.getName()) {

@@ -77,6 +77,7 @@ final class Exchanges {
    * Message {@code piece} of {@code messages} about a key arrived; the peer has newer versions of
    * {@code wanted}.
    */
+  @SuppressWarnings("ReferenceEquality") // UNKNOWN is a marker
   void onStamps(
       long number, NodeLife peer, String key, int piece, int messages, List<String> wanted) {
     Exchange exchange = open.get(number);

@@ -326,7 +326,7 @@ public final class Replica {
         todo.add(new Send(receivers.get(i), abridged.forReceiver(receivers.get(i), message)));
       }
     }
-    return todo;
+    return List.copyOf(todo);
   }
 
   private static Map<String, List<String>> byKey(

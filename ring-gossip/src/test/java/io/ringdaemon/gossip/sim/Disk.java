@@ -218,7 +218,7 @@ public final class Disk {
         return CompletableFuture.completedFuture(vote);
       }
 
-      /** Takes time, so that a node can die before it. */
+      // Takes time, so that a node can die before it.
       @Override
       public CompletionStage<Void> save(Saved saved) {
         if (refusesVotes) {

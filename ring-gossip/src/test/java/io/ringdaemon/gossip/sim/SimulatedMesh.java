@@ -147,6 +147,7 @@ public final class SimulatedMesh implements Network {
     split(sides);
   }
 
+  @SuppressWarnings("ReferenceEquality") // two sides may list the same nodes
   public void split(List<List<String>> sides) {
     cuts.mendAll();
     for (List<String> side : sides) {

@@ -67,7 +67,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
     findings.addAll(new ReplicaCheck(facts).found());
     findings.addAll(new InstanceCheck(facts).found());
     findings.addAll(facts.status().onlyElects() ? List.of() : facts.layout().findings());
-    return findings;
+    return List.copyOf(findings);
   }
 
   private static Finding ofNode(Finding own) {

@@ -38,6 +38,6 @@ public final class IfMatch {
     if (tags.size() > MAX_TAGS) {
       throw HttpProblem.invalidParameter("If-Match", "If-Match can have up to 16 ETags.");
     }
-    return tags;
+    return List.copyOf(tags);
   }
 }

@@ -117,29 +117,34 @@ final class StreamCodec {
       return new Single(MessageCodec.decode(bytes, from, to));
     }
     MsgPackReader in = new MsgPackReader(bytes, from + 1, to);
-    if (type == MessageType.USER) {
-      Header header = new Header(in, USER);
-      return new Single(new Message.User(rest(bytes, in.position(), to, header.rawBytes)));
-    } else if (type == MessageType.ERROR) {
-      String[] text = {""};
-      in.struct(
-          ERROR,
-          field -> {
-            if (field.equals("Error")) {
-              text[0] = in.text();
-            }
-          });
-      return new Failure(text[0]);
-    } else if (type == MessageType.PUSH_PULL) {
-      Header header = new Header(in, PUSH_PULL);
-      List<KnownNode> nodes = new ArrayList<>();
-      for (int i = 0; i < header.nodes; i++) {
-        nodes.add(node(in));
+    return switch (type) {
+      case USER -> {
+        Header header = new Header(in, USER);
+        yield new Single(new Message.User(rest(bytes, in.position(), to, header.rawBytes)));
       }
-      return new PushPull(header.join, nodes, rest(bytes, in.position(), to, header.rawBytes));
-    }
-    throw new MalformedValueException(
-        "a stream begins with " + (from < to ? bytes[from] : "nothing"));
+      case ERROR -> {
+        String[] text = {""};
+        in.struct(
+            ERROR,
+            field -> {
+              if (field.equals("Error")) {
+                text[0] = in.text();
+              }
+            });
+        yield new Failure(text[0]);
+      }
+      case PUSH_PULL -> {
+        Header header = new Header(in, PUSH_PULL);
+        List<KnownNode> nodes = new ArrayList<>();
+        for (int i = 0; i < header.nodes; i++) {
+          nodes.add(node(in));
+        }
+        yield new PushPull(header.join, nodes, rest(bytes, in.position(), to, header.rawBytes));
+      }
+      case null, default ->
+          throw new MalformedValueException(
+              "a stream begins with " + (from < to ? bytes[from] : "nothing"));
+    };
   }
 
   private static KnownNode node(MsgPackReader in) {

@@ -105,12 +105,14 @@ final class AddressWatch {
   }
 
   private Optional<Finding> missing(InetAddress ip) {
-    String text =
-        "this host no longer has the address %s, which the node advertises, or its link is down:"
-            + " restore it, or restart the daemon";
     return network.has(ip) || ip.isLoopbackAddress()
         ? Optional.empty()
-        : Optional.of(new Finding(text.formatted(ip.getHostAddress()), false));
+        : Optional.of(
+            new Finding(
+                ("this host no longer has the address %s, which the node advertises, or its link is down:"
+                        + " restore it, or restart the daemon")
+                    .formatted(ip.getHostAddress()),
+                false));
   }
 
   private Optional<Finding> renamed(String host, InetAddress ip) {

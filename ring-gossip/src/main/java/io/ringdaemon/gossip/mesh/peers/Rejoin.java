@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -224,9 +223,8 @@ final class Rejoin {
     resolvedSeeds.values().forEach(seed -> absent.addAll(seed.addresses()));
     absent.removeAll(peers.reachableAddresses());
     absent.removeAll(ownAddresses.keySet());
-    return absent.stream()
-        .limit(SMALL_CLUSTER)
-        .collect(Collectors.toCollection(LinkedHashSet::new));
+    return Collections.unmodifiableSet(
+        new LinkedHashSet<>(absent.stream().limit(SMALL_CLUSTER).toList()));
   }
 
   private void schedule() {

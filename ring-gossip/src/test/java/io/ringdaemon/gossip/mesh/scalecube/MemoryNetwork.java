@@ -501,7 +501,7 @@ final class MemoryNetwork {
     /** Of a connection nothing overtakes the introduction: it is TCP after all. */
     private boolean isHello(byte[] frame) {
       try {
-        return weather != Weather.FAIR && Frame.parseFrom(frame).hasHello();
+        return !weather.equals(Weather.FAIR) && Frame.parseFrom(frame).hasHello();
       } catch (InvalidProtocolBufferException e) {
         return false;
       }

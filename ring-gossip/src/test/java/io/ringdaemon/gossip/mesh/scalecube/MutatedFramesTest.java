@@ -105,7 +105,7 @@ class MutatedFramesTest {
     }
 
     private void fire(Wire.Pipe on) {
-      if (on != pipe || stopped) {
+      if (!on.equals(pipe) || stopped) {
         return;
       }
       byte[] bytes = samples.get(sent % samples.size());

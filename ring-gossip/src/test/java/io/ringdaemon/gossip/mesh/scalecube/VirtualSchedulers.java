@@ -67,14 +67,14 @@ final class VirtualSchedulers {
 
   /** What scalecube has planned and will plan on this node's present scheduler never happens. */
   void deafen(Loop loop) {
-    made.stream().filter(one -> one.loop == loop).forEach(one -> one.deaf = true);
+    made.stream().filter(one -> one.loop.equals(loop)).forEach(one -> one.deaf = true);
   }
 
   /**
    * This node's present scheduler runs only timers: scalecube sends, but doesn't answer or stop.
    */
   void runOnlyTimers(Loop loop) {
-    made.stream().filter(one -> one.loop == loop).forEach(one -> one.onlyTimers = true);
+    made.stream().filter(one -> one.loop.equals(loop)).forEach(one -> one.onlyTimers = true);
   }
 
   /** Ends {@link #deafen} for tasks that haven't been dropped yet. */
