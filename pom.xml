@@ -714,7 +714,8 @@
       <properties>
         <excludedGroups>fuzz</excludedGroups>
         <main.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.ringdaemon -XepOpt:NullAway:UnannotatedSubPackages=io.ringdaemon.proto -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec</main.errorprone>
-        <test.errorprone>-Xplugin:ErrorProne -Xep:NullAway:OFF</test.errorprone>
+        <!-- InlineFormatString: tests keep whole programs and files as named templates, which would bury the steps of a test. -->
+        <test.errorprone>-Xplugin:ErrorProne -Xep:NullAway:OFF -Xep:InlineFormatString:OFF</test.errorprone>
         <simulation.jit>-XX:TieredStopAtLevel=4</simulation.jit>
         <daemon.archive>yes</daemon.archive>
         <it.groups/>

@@ -39,16 +39,15 @@ class DeadlinesTest {
 
   /** A daemon that answers slowly until the task has started, and then hangs. */
   private PoolTransport granting(Duration lease) {
+    String grant =
+        "{\"version\": 1, \"leaseMillis\": %s, \"hold\": {\"leader\": 7}, \"release\": {}}";
     return (method, path, json, timeout) -> {
       if (method.equals("DELETE") || (started.isDone() && testEnded.join())) {
         return new PoolTransport.Response(204, "");
       }
       asked = System.nanoTime();
       LockSupport.parkNanos(ANSWER_DELAY.toNanos());
-      return new PoolTransport.Response(
-          200,
-          "{\"version\": 1, \"leaseMillis\": %s, \"hold\": {\"leader\": 7}, \"release\": {}}"
-              .formatted(lease.toMillis()));
+      return new PoolTransport.Response(200, grant.formatted(lease.toMillis()));
     };
   }
 

@@ -127,6 +127,7 @@ final class Contact {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // each trial is an object of its own
   private void tryWrite(String key, byte[] value) {
     Runnable trial = trialWrite;
     var _ =

@@ -168,6 +168,7 @@ public abstract class StoreLock implements LeaderLock {
     }
 
     /** Whether it was released or lost. Later answers are ignored. */
+    @SuppressWarnings("ReferenceEquality") // each hold is an object of its own
     protected final boolean isOver() {
       return hold != this;
     }

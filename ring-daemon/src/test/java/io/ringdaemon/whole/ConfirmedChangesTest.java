@@ -25,7 +25,7 @@ class ConfirmedChangesTest {
   private static final String ELECTION = "/api/v1/elections/billing";
 
   /** {@code confirm} returns right after the confirmation. */
-  private record Change(String name, Consumer<SimHost> confirm, Consumer<SimHost> check) {
+  record Change(String name, Consumer<SimHost> confirm, Consumer<SimHost> check) {
     @Override
     public String toString() {
       return name;

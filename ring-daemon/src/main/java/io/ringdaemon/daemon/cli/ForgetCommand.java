@@ -224,7 +224,7 @@ final class ForgetCommand extends ClientCommand {
               "%s is still in the ring with the key \"%s\", which this daemon doesn't have. %s"
                   .formatted(id, Table.field(ring, "key"), remedy)));
     }
-    return left;
+    return List.copyOf(left);
   }
 
   private void askAboutHealthy(JsonNode view, List<String> ids) {

@@ -117,7 +117,7 @@ final class LeaderCommand extends ClientCommand {
           "  It has no candidate."
               + (crashed ? " The last ones have crashed: check their logs." : ""));
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   private int watch(DaemonClient daemon, Answer first) {

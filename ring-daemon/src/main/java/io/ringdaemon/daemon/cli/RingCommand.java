@@ -72,7 +72,7 @@ public final class RingCommand extends ListCommand {
     String leader = Table.field(body, "leaderId");
     List<JsonNode> instances = new ArrayList<>();
     body.path("instances").forEach(instances::add);
-    instances.sort(Comparator.comparing(one -> WORST_FIRST.indexOf(Table.field(one, "status"))));
+    instances.sort(Comparator.comparingInt(one -> WORST_FIRST.indexOf(Table.field(one, "status"))));
     var table =
         new Table(
             "INSTANCE",

@@ -32,7 +32,7 @@ public final class TemporaryAddresses {
           found.add(InetAddress.getByAddress(HexFormat.of().parseHex(words[0])));
         }
       }
-      return found;
+      return Set.copyOf(found);
     } catch (IOException noTable) {
       return Set.of();
     }

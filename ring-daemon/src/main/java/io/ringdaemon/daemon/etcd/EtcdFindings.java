@@ -62,10 +62,11 @@ final class EtcdFindings {
         trust.successor().equals(OptionalLong.of(trust.ids().own()))
             ? "This counts as a restore after a minute, if this daemon reaches most others."
             : "The new ID is accepted when the old cluster has been silent for a minute on every host.";
-    String unknown = " It couldn't be compared with %s: no answer.";
-    return replaced(
-        trust,
-        outlook + (unknownPeers.isEmpty() ? "" : unknown.formatted(Wording.names(unknownPeers))));
+    String unknown =
+        unknownPeers.isEmpty()
+            ? ""
+            : " It couldn't be compared with %s: no answer.".formatted(Wording.names(unknownPeers));
+    return replaced(trust, outlook + unknown);
   }
 
   private static Finding replaced(ClusterTrust trust, String outlook) {

@@ -50,7 +50,7 @@ public final class GuardWatch {
       return pid + "-" + started + "-" + name;
     }
 
-    State state() {
+    private State state() {
       String shown =
           ProcessMark.of(pid)
               .filter(it -> it.started().equals(started))

@@ -233,7 +233,7 @@ final class Outlook implements HostPlans {
         answers.put(host.name(), Loss.PENDING);
       }
     }
-    return answers;
+    return Collections.unmodifiableMap(answers);
   }
 
   /** Other programs tell no start time. Without elections, nobody is asked. */

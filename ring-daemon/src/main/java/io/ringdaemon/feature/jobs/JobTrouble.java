@@ -67,7 +67,7 @@ enum JobTrouble {
         case OVERDUE, HEALTHY, PAUSED -> {}
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 
   /**

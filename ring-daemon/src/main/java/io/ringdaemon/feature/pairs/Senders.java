@@ -4,6 +4,7 @@ import io.ringdaemon.feature.pairs.WriteRequest.Scrape;
 import io.ringdaemon.feature.pairs.WriteRequest.Source;
 import io.ringdaemon.hatracker.ClusterId;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -183,7 +184,7 @@ final class Senders {
           }
         }
       }
-      return found;
+      return Collections.unmodifiableMap(found);
     }
 
     private boolean mayBeOwnLabel(Source labeled) {

@@ -350,7 +350,7 @@ final class OpenApiTest {
     JsonNode content = answer.path("content");
     if (type.equals("text/event-stream") || type.isEmpty()) {
       boolean known = type.isEmpty() ? content.isEmpty() : content.has(type);
-      return known ? faults : List.of("type " + type);
+      return known ? List.copyOf(faults) : List.of("type " + type);
     }
     if (!content.has(type)) {
       return List.of("type " + type + " is not documented for " + response.status());
@@ -361,7 +361,7 @@ final class OpenApiTest {
           .map(Error::toString)
           .forEach(faults::add);
     }
-    return faults;
+    return List.copyOf(faults);
   }
 
   private JsonNode resolved(JsonNode node) {

@@ -121,6 +121,10 @@ final class ReleasedDaemonTest {
   /** Some are there only once something has happened. */
   @Test
   void everyReleasedMetricIsStillThere() {
+    awaitReleasedMetrics();
+  }
+
+  private static void awaitReleasedMetrics() {
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(() -> Released.assertKept("metrics.txt", metrics()));
@@ -152,7 +156,7 @@ final class ReleasedDaemonTest {
   /** Some metrics appear only after an event, so the sources are read, too. */
   @Test
   void theManualListsTheMetrics() throws IOException {
-    everyReleasedMetricIsStillThere();
+    awaitReleasedMetrics();
     Map<String, String> help = new TreeMap<>();
     Pattern registered =
         Pattern.compile("\"(ring_daemon_\\w+)\"(?:,|\\)\\s*\\.help\\()\\s*\"([^\"]* [^\"]*)\"[,)]");

@@ -176,6 +176,7 @@ final class NetworkBench {
         sorted.length);
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // no dependency has the annotation
   private static void print(String format, Object... values) {
     System.out.println(String.format(Locale.ROOT, format, values));
   }

@@ -170,6 +170,6 @@ class ManyDaemonsIT {
       }
       seen.add(ring.path("leaderId").asString() + " " + ring.path("hash").asString());
     }
-    return seen;
+    return Set.copyOf(seen);
   }
 }

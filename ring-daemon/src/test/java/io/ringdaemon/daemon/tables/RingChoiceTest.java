@@ -125,7 +125,7 @@ class RingChoiceTest {
       for (int step = 0; step < 30; step++) {
         Host host = hosts.get(random.nextInt(3));
         if (step % 8 == 1 && !order.isEmpty()) {
-          int next = order.remove(0);
+          int next = order.removeFirst();
           Host restarted = new Host(10 + step, List.of("cache", "default"));
           restarted.saved = hosts.get(next).saved.filter(any -> random.nextBoolean());
           hosts.set(next, restarted);

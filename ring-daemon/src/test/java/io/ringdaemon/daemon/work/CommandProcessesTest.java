@@ -41,7 +41,7 @@ class CommandProcessesTest {
 
   private static final String UNTAG = "{ ulimit -S -x unlimited || ulimit -S -w unlimited; }; ";
 
-  private enum Finder {
+  enum Finder {
     JAVA,
     WATCHDOG,
     GUARD

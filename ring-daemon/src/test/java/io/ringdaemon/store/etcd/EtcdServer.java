@@ -192,7 +192,7 @@ public final class EtcdServer extends RealServer {
                 "--initial-advertise-peer-urls=" + peer,
                 "--initial-cluster=" + cluster));
     command.addAll(options);
-    return command;
+    return List.copyOf(command);
   }
 
   @Override

@@ -410,7 +410,7 @@ final class NettyTransport extends NettyNetwork {
   void execute(Runnable task) {
     try {
       group.next().execute(task);
-    } catch (RejectedExecutionException unused) {
+    } catch (RejectedExecutionException closed) {
       assert closing.get();
     }
   }
