@@ -104,7 +104,7 @@ final class Setbacks {
     History history = of(item).ended(secondsSince(grant, version));
     put(
         item,
-        history.paused(Math.clamp(2 * history.pause(), 1, MAX_PAUSE), version, grant.worker()));
+        history.paused(Math.clamp(2L * history.pause(), 1, MAX_PAUSE), version, grant.worker()));
     fail(item, grant.worker(), reason);
   }
 
