@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Workers and candidates in Python and Go outlive their daemon. */
 @Tag("slow")
+@Tag("alone")
 class ClientFallbacksIT {
   private static final Duration SOON = Duration.ofMinutes(2);
   private static final Duration BEYOND_THE_LEASE = Duration.ofSeconds(17);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Daemons without seeds that find each other in a real etcd or Consul. */
 @Tag("slow")
+@Tag("alone")
 class JoinThroughStoreIT {
   private static final Duration SOON = Duration.ofMinutes(3);
   private static final String ADDRESSES = StoreProcess.PREFIX + "default/gossip/";

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * its start and a beat each 50 ms into one journal, by the host's one monotonic clock.
  */
 @Tag("slow")
+@Tag("alone")
 class LeadIT {
   private static final Path ROOT = Path.of(System.getProperty("project.root"));
   private static final Duration START = Duration.ofMinutes(3);

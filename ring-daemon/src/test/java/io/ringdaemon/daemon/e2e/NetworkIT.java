@@ -25,6 +25,7 @@ import tools.jackson.databind.JsonNode;
  * network} measures how long things take.
  */
 @Tag("slow")
+@Tag("alone")
 class NetworkIT {
   private static final Duration LIMIT = Duration.ofMinutes(5);
 

@@ -24,6 +24,7 @@ import tools.jackson.databind.JsonNode;
  * restarted. All tests share them.
  */
 @Tag("slow")
+@Tag("alone")
 class ThreeDaemonsIT {
   private static final Duration START = Duration.ofMinutes(3);
   private static final Duration SOON = Duration.ofMinutes(1);

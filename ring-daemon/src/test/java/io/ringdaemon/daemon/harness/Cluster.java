@@ -233,8 +233,14 @@ public final class Cluster implements AutoCloseable {
     settled(nodes, limit);
   }
 
-  /** Waits until the owner of the lowest token leads. It stays the leader while it is healthy. */
+  /**
+   * Waits until the owner of the lowest token leads. It stays the leader while it is healthy. A
+   * daemon that has lost the lead to stalls holds back for ten minutes, so the test must run alone.
+   */
   public DaemonProcess lastingLeader(Duration limit) {
+    if (System.getProperty("excluded.it.tags", "").contains("alone")) {
+      throw new IllegalStateException("This test needs a machine without stalls: tag it \"alone\".");
+    }
     Callable<String> leadingOwner =
         () -> {
           String owner = nodes.get(0).lowestTokenOwner();
