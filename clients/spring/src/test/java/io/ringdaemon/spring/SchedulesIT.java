@@ -58,6 +58,7 @@ final class SchedulesIT {
       @EnableScheduling
       public class Schedules {
         static Clock clock;
+        final Random holds = new Random(0);
 
         @Bean
         ThreadPoolTaskSchedulerCustomizer wrongClock() {
@@ -78,7 +79,7 @@ final class SchedulesIT {
 
         @Scheduled(cron = "19/20 * * * * *")
         void holdTheOnlyThread() throws InterruptedException {
-          Thread.sleep(new Random().nextInt(8_000));
+          Thread.sleep(holds.nextInt(8_000));
         }
 
         static void print(String job) {

@@ -33,7 +33,7 @@ final class HostileMember implements AutoCloseable {
             .withClusterLabel("ring-daemon")
             .withSeeds(List.of("127.0.0.1:" + port))
             .build();
-    World world = new World(Clock.systemUTC(), loop, new SplittableRandom());
+    World world = new World(Clock.systemUTC(), loop, new SplittableRandom(0));
     mesh = ScalecubeEngine.mesh(config, world, Metrics.noop(), PeerMemory.NONE);
     mesh.start(new Deaf()).toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
   }
