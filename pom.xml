@@ -73,13 +73,12 @@
     <it.excluded>release</it.excluded>
     <seeds>1</seeds> <!-- for each scenario -->
     <sample>true</sample> <!-- only a part of long lists of cases (Sample.java) -->
-    <main.errorprone>-Xdiags:compact</main.errorprone> <!-- off: only the profile "full" runs ErrorProne, which doubles the time -->
-    <test.errorprone>-Xdiags:compact</test.errorprone>
     <!-- What tests print is in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.forks>2</test.forks>
     <paired.forks>1</paired.forks> <!-- of ring-work and of ring-web, whose tests run at the same time -->
     <it.forks>2</it.forks>
+    <test.options>-Duser.language=en -Duser.timezone=UTC --enable-native-access=ALL-UNNAMED</test.options>
     <test.heap>768m</test.heap>
     <!-- Short runs end sooner without the second compiler, and without verifying the classes that they load. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jit>
@@ -475,43 +474,11 @@
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
-            <compilerArgs combine.children="append">
-              <arg>-Xlint:all,-processing,-classfile,-serial</arg>
-              <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
+            <compilerArgs>
               <!-- Code that joins strings is compiled here, not at each start: a tenth of a start's work. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>${main.errorprone}</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs combine.self="override">
-                  <arg>-Xlint:all,-processing,-classfile,-serial</arg>
-                  <arg>-Werror</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-XDstringConcat=inline</arg>
-                  <arg>${test.errorprone}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -525,7 +492,7 @@
             </excludes>
             <excludedGroups>${excludedGroups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>-Duser.language=en -Duser.timezone=UTC -Xmx${test.heap} -XX:+UseSerialGC ${test.jit}</argLine>
+            <argLine>${test.options} -Xmx${test.heap} -XX:+UseSerialGC ${test.jit}</argLine>
             <systemPropertyVariables>
               <seeds>${seeds}</seeds>
               <sample>${sample}</sample>
@@ -554,9 +521,10 @@
             </environmentVariables>
             <!-- Each runs a cluster, and a third runs beside them in CI. More overload two cores. -->
             <forkCount>${it.forks}</forkCount>
-            <argLine>-Duser.language=en -Duser.timezone=UTC -Xmx512m -XX:+UseSerialGC ${test.jit} -XX:ReservedCodeCacheSize=128m</argLine>
+            <argLine>${test.options} -Xmx512m -XX:+UseSerialGC ${test.jit} -XX:ReservedCodeCacheSize=128m</argLine>
             <systemPropertyVariables>
               <sample>${sample}</sample>
+              <excluded.it.tags>${it.excluded}</excluded.it.tags>
               <project.root>${maven.multiModuleProjectDirectory}</project.root>
             </systemPropertyVariables>
           </configuration>
@@ -725,6 +693,46 @@
       </properties>
       <build>
         <plugins>
+          <plugin> <!-- These checks double the time of compiling. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:all,-processing,-classfile,-serial</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>${main.errorprone}</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override">
+                    <arg>-Xlint:all,-processing,-classfile,-serial</arg>
+                    <arg>-Werror</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-XDstringConcat=inline</arg>
+                    <arg>${test.errorprone}</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
@@ -746,7 +754,7 @@
                   <groups>fuzz</groups>
                   <excludedGroups>none</excludedGroups>
                   <!-- little memory, so that input which makes a decoder allocate too much is noticed -->
-                  <argLine>-Duser.language=en -Duser.timezone=UTC -Xmx128m -XX:+UseSerialGC</argLine>
+                  <argLine>${test.options} -Xmx128m -XX:+UseSerialGC</argLine>
                 </configuration>
               </execution>
             </executions>

@@ -96,6 +96,9 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <skip>false</skip> <!-- other modules need it even with -Dmaven.test.skip, which leaves it empty -->
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -117,7 +120,7 @@
             <configuration>
               <forkCount>1</forkCount>
               <groups>simulation</groups>
-              <argLine>-Duser.language=en -Duser.timezone=UTC -Xms${test.heap} -Xmx${test.heap} -XX:+UseSerialGC ${simulation.jit}</argLine>
+              <argLine>${test.options} -Xms${test.heap} -Xmx${test.heap} -XX:+UseSerialGC ${simulation.jit}</argLine>
               <properties>
                 <configurationParameters>
                   junit.jupiter.execution.parallel.enabled = true

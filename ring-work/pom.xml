@@ -70,6 +70,9 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <skip>false</skip> <!-- other modules need it even with -Dmaven.test.skip, which leaves it empty -->
+            </configuration>
           </execution>
         </executions>
       </plugin>
