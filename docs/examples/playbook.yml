@@ -1,6 +1,6 @@
 # Sets up a cluster of Debian or Ubuntu hosts. Run it again to add the hosts that are new in the inventory, or with a later package to upgrade.
 #
-#   ansible-playbook -i inventory playbook.yml -e package=ring-daemon_VERSION_all.deb
+#   ansible-playbook -i inventory playbook.yml -e package=ring-daemon_VERSION_amd64.deb
 #
 # The group "ring" lists the hosts by names or addresses at which they reach each other. Add new ones at its end. The first three vote.
 # A host that is down is left out. Run the playbook again when it is back.

@@ -6,6 +6,7 @@ declare -A containers=() # the process of each host
 scratch=
 network=ring-daemon-test-$$
 namespaces=()
+architecture=$(dpkg --print-architecture)
 readarray -t hierarchies < <(findmnt -n -o TARGET -t cgroup2 && findmnt -n -o TARGET -t cgroup -O name=systemd)
 
 await() {
@@ -19,7 +20,7 @@ await() {
 # Puts the package just built into $scratch as new.deb, and with the lowest version as old.deb.
 prepare_packages() {
   scratch=$(mktemp -d)
-  cp "$(dirname "${BASH_SOURCE[0]}")"/../../target/packages/ring-daemon_*_all.deb "$scratch/new.deb"
+  cp "$(dirname "${BASH_SOURCE[0]}")"/../../target/packages/ring-daemon_*_"$architecture".deb "$scratch/new.deb"
   dpkg-deb -R "$scratch/new.deb" "$scratch/old"
   sed -i 's/^Version: .*/Version: 0.1.0~snapshot/' "$scratch/old/DEBIAN/control" # that of version 1
   dpkg --compare-versions "$(dpkg-deb -f "$scratch/new.deb" Version)" gt 0.1.0~snapshot

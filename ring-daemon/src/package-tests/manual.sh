@@ -76,7 +76,7 @@ follow() { # the section with the heading $1
 
 copy_package() { # $1.deb to each host, in place of the last one
   for host in "${hosts[@]}"; do
-    on "$host" sh -c "rm -f /root/ring-daemon_*_all.deb && cp /opt/$1.deb /root/ring-daemon_$1_all.deb"
+    on "$host" sh -c "rm -f /root/ring-daemon_*.deb && cp /opt/$1.deb /root/ring-daemon_$1_amd64.deb"
   done
 }
 

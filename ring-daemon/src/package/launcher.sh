@@ -1,5 +1,5 @@
 # Starts Java with ring-daemon's options. Sourced by bin/ring-daemon of the packages and by scripts/ring-daemon.
-# JAVA_HOME chooses the JVM; JAVA_OPTS is added to its options and overrides them, except for "job", "lead", "register" and "work".
+# find_java chooses the JVM; JAVA_OPTS is added to its options and overrides them, except for "job", "lead", "register" and "work".
 # A command takes little longer than Java's own start, so the usual way through this file starts hardly any process.
 
 # The caller sets ring_daemon_lib to the folder of this file. caller-state.sh must be read before any command runs.
@@ -28,25 +28,55 @@ case $ring_daemon_charmap in
     ;;
 esac
 
-# Whether the Java in folder $1 is older than 17.
-is_too_old() {
-  [ -r "$1/release" ] || return 1
-  while read -r ring_daemon_line; do
-    case $ring_daemon_line in
-      'JAVA_VERSION="1'[.0-6]* | 'JAVA_VERSION="9'*) return 0 ;;
-      JAVA_VERSION=*) break ;;
+# Java passes on the error messages of the C library, and the daemon recognizes some by their English text. This variable overrides
+# the locale for messages only. ProcessGroup restores it, too.
+export RING_DAEMON_LANGUAGE="${LANGUAGE:-}" LANGUAGE=C
+
+# Whether the folder $1 has Java 25 or newer. Sets java_home, java, and java_build, which changes with each update.
+take_java() {
+  [ -x "$1/bin/java" ] && [ -r "$1/release" ] || return 1
+  java_home=$1 java=$1/bin/java java_build='' ring_daemon_major=''
+  while IFS='="' read -r ring_daemon_name _ ring_daemon_line _; do
+    case $ring_daemon_name in
+      JAVA_VERSION) ring_daemon_major=${ring_daemon_line%%[!0-9]*} java_build="$java_build$ring_daemon_line;" ;;
+      JAVA_RUNTIME_VERSION | IMPLEMENTOR) java_build="$java_build$ring_daemon_line;" ;;
     esac
   done <"$1/release"
-  return 1
+  [ "${ring_daemon_major:-0}" -ge 25 ]
 }
 
-# Sets java: that of the runtime in $1, else of JAVA_HOME, else the first in PATH, else the system's. Those before 17 are skipped:
-# they may be meant for the command of "job".
+# Like take_java, for the program $1. It may be a link, or a script of a version manager, which must be asked for its folder.
+take_java_program() {
+  [ -f "$1" ] && [ -x "$1" ] || return 1
+  ring_daemon_line=$1
+  [ -r "${1%/java}/../release" ] && [ ! -L "$1" ] && [ ! -L "${1%/java}" ] || ring_daemon_line=$(readlink -f "$1")
+  ring_daemon_line=${ring_daemon_line%/bin/java}
+  [ -r "$ring_daemon_line/release" ] || ring_daemon_line=$(
+    unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+    "$1" -XshowSettings:properties -version 2>&1 </dev/null | sed -n 's/^ *java.home = //p'
+  )
+  [ -n "$ring_daemon_line" ] && take_java "$ring_daemon_line"
+}
+
+# Chooses the Java in RING_DAEMON_JAVA_HOME, else the package's own in the folder $1, else the first that is new enough in JAVA_HOME,
+# PATH or the folder $2. Older ones are no error, because they may be meant for the command of "job".
 find_java() {
-  for java in "${1:+$1/bin/java}" "${JAVA_HOME:+$JAVA_HOME/bin/java}" "$(command -v java)" /usr/bin/java; do
-    [ ! -x "$java" ] || is_too_old "${java%/bin/java}" || return 0
+  if [ -n "${RING_DAEMON_JAVA_HOME:-}" ]; then
+    take_java "$RING_DAEMON_JAVA_HOME" && return 0
+    say "RING_DAEMON_JAVA_HOME: $RING_DAEMON_JAVA_HOME isn't the folder of Java 25 or newer. Correct the variable, or unset it."
+    exit 1
+  fi
+  [ -n "$1" ] && take_java "$1" && return 0
+  [ -n "${JAVA_HOME:-}" ] && take_java "$JAVA_HOME" && return 0
+  ring_daemon_path=${PATH:-}:
+  while [ -n "$ring_daemon_path" ]; do
+    take_java_program "${ring_daemon_path%%:*}/java" && return 0
+    ring_daemon_path=${ring_daemon_path#*:}
   done
-  say "no Java found: install JDK 17 or newer, or set JAVA_HOME"
+  for ring_daemon_path in "${2:-/usr/lib/jvm}"/*; do
+    take_java "$ring_daemon_path" && return 0
+  done
+  say "Found no Java 25 or newer in JAVA_HOME, PATH or /usr/lib/jvm. Install one, or use a package of ring-daemon that has its own."
   exit 1
 }
 
@@ -73,15 +103,7 @@ set_class_path() {
   class_path=$command_path$class_path
 }
 
-# Whether the version of $java begins with the extended regular expression $1.
-java_version_is() {
-  ring_daemon_line=$(readlink -f "$java") || return 1
-  grep -Eqs "^JAVA_VERSION=\"($1)[.\"]" "${ring_daemon_line%/bin/java}/release"
-}
-
-inlining="-XX:C1MaxInlineSize=60 -XX:C1InlineStackLimit=10"
-
-# Sets compiling: the options of the default profile for the compilers of $java.
+# Sets compiling: the options of the default profile for Java's compilers.
 set_compiling() {
   # The optimizing compiler is for code that runs thousands of times a second. By default it would also compile, for an hour, what an
   # idle daemon does a few times a second: half of all its work.
@@ -93,11 +115,6 @@ set_compiling() {
   compiling="$compiling -XX:-C1ProfileBranches -XX:-C1ProfileVirtualCalls -XX:-C1ProfileCheckcasts"
   # Java would raise those thresholds while its compiler is busy, and so interpret a daemon's first 20 s under load.
   compiling="$compiling -XX:Tier3LoadFeedback=100"
-  # Java 17 inlines a call that the interpreter has seen 100 times. Later ones compare that count with all runs of the method, so
-  # their compiled code must go on counting.
-  if java_version_is 17; then
-    compiling="$compiling -XX:-C1ProfileCalls -XX:-C1ProfileInlinedCalls $inlining"
-  fi
   # Java would start up to a dozen compilers, which compete with a daemon that has just started, and take memory.
   compiling="$compiling -XX:CICompilerCount=2"
 }
@@ -105,9 +122,8 @@ set_compiling() {
 # A command ends before compiling pays, unless it has TLS or a long response.
 briefly="-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10"
 
-# The virtual machine looks for unused locks every 10 s, not four times a second, and doesn't stop all threads every second to tidy
-# up (newer ones don't either).
-resting="-XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=10000 -XX:GuaranteedSafepointInterval=0"
+# The virtual machine looks for unused locks every 10 s, not four times a second.
+resting="-XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=10000"
 
 # Lowers memory_mib to the limit in the file $3 of the control group $2, and of each group above it. They are mounted at $1.
 # A container sees its own group at the top.
@@ -136,15 +152,6 @@ size_heap() {
   heap_mib=$((memory_mib < 512 ? 128 : memory_mib > 2048 ? 512 : memory_mib / 4))
 }
 
-# Keeps a daemon at rest small, and lets it give back the native memory of its start.
-add_memory_flags() {
-  # What a start leaves fits into this heap. So the young generation stays small until load causes a full collection.
-  flags="$flags -Xms24m -XX:NewSize=4m"
-  if java_version_is '17\.0\.[1-9][0-9]|21\.0\.[4-9]|21\.0\.[1-9][0-9]|2[2-9]|[3-9][0-9]'; then # earlier updates may refuse this option
-    flags="$flags -XX:+UnlockExperimentalVMOptions -XX:TrimNativeHeapInterval=60000"
-  fi
-}
-
 # Adds the daemon's options to flags.
 add_daemon_flags() {
   # Java would keep a third of the heap for new objects. In a small heap, full tables then cause one full collection after the other.
@@ -159,11 +166,12 @@ add_daemon_flags() {
   case ${RING_DAEMON_PROFILE:-default} in
     default)
       set_compiling
-      flags="$flags $compiling"
-      add_memory_flags
+      # What a start leaves fits into this heap, so the young generation stays small until load causes a full collection.
+      # Trimming gives back the native memory of the start.
+      flags="$flags $compiling -Xms24m -XX:NewSize=4m -XX:TrimNativeHeapInterval=60000"
       ;;
     quick) # for locks, the optimizing compiler pays only after minutes of full load
-      flags="$flags -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 $inlining"
+      flags="$flags -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.2 -XX:C1MaxInlineSize=60 -XX:C1InlineStackLimit=10"
       flags="$flags -XX:+UseTransparentHugePages ${heap_mib:+-Xms64m}" # a heap that the user has sized may be smaller
       ;;
     small) flags="$flags -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -Xms12m -Xmn2m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30" ;;
@@ -178,9 +186,9 @@ add_daemon_flags() {
 
 # Becomes the daemon or command: same process id.
 start() {
-  # Warnings of the JVM itself would go to standard output, among them that the archive doesn't fit.
+  # Warnings of the JVM itself would go to standard output. An archive that doesn't fit the user's options only slows the start down.
   # Without memory a daemon can't be relied on: it exits with code 3, and a supervisor restarts it.
-  flags="-Xlog:disable -Xlog:all=error:stderr -Xms16m -Xmx128m -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData"
+  flags="-Xlog:disable -Xlog:all=error,cds*=off,aot*=off:stderr -Xms16m -Xmx128m -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData $native_access"
   ring_daemon_options=${JAVA_OPTS:-} collector=-XX:+UseSerialGC suffix=-commands.jsa
   case ${1:-} in
     run | attach)
@@ -197,7 +205,7 @@ start() {
       flags="$flags -XX:TieredStopAtLevel=1 $resting -Xms8m -Xmn4m"
       ;;
     pool) flags="$flags -XX:TieredStopAtLevel=1" collector=-XX:+UseG1GC ;; # a list is often long, so compiling pays
-    *) flags="$flags $briefly" collector=-XX:+UseG1GC ;; # only with G1 does Java 17 take objects from the archive, too
+    *) flags="$flags $briefly" collector=-XX:+UseG1GC ;; # G1 maps the objects of the archive, which other collectors copy
   esac
   case ${1:-} in
     leader | owners | status | rings | members) class_path=$command_path ;;

@@ -42,8 +42,7 @@ public final class Certificates {
     for (Certificate one : authorities) {
       store.setCertificateEntry("ca-" + store.size(), one);
     }
-    TrustManagerFactory trust =
-        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
     trust.init(store);
     return trust.getTrustManagers()[0];
   }

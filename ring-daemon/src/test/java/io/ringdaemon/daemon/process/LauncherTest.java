@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** launcher.sh with another program in place of Java, which prints its environment. */
 class LauncherTest {
@@ -27,6 +28,7 @@ class LauncherTest {
     Files.writeString(
         java, "#!/bin/sh\necho \"$(locale charmap), was ${RING_DAEMON_LC_ALL-kept}\"");
     assertThat(java.toFile().setExecutable(true)).isTrue();
+    Files.writeString(home.resolve("release"), "JAVA_VERSION=\"25\"\n");
   }
 
   private BoundedRun.Ended start(String locale, String folder) {
@@ -56,26 +58,64 @@ class LauncherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"17, false", "17.0.8, false", "17.0.15, true", "21.0.1, false", "25.0.3, true"})
-  void onlyAJavaThatCanTrimItsMemoryIsAskedTo(String version, boolean trims) throws IOException {
-    Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
-
-    String flags = run("java=$0/bin/java flags=; add_memory_flags; echo $flags", Map.of()).output();
-    assertThat(flags.contains("TrimNativeHeap")).as(flags).isEqualTo(trims);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"1.8.0_402, false", "11.0.2, false", "17.0.1, true", "21, true"})
-  void aJavaThatIsTooOldIsSkipped(String version, boolean taken) throws IOException {
-    Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
-
-    BoundedRun.Ended found =
+  @CsvSource({"de, de", "'', none"})
+  void javaGetsEnglishMessagesAndCommandsThoseOfTheUser(String original, String expected) {
+    BoundedRun.Ended launched =
         BoundedRun.run(
-            List.of("sh", "-euc", SOURCE + "find_java ''; echo $java"),
-            Map.of("JAVA_HOME", home.toString()),
+            List.of("sh", "-euc", SOURCE + "echo $LANGUAGE, was $RING_DAEMON_LANGUAGE."),
+            Map.of("LANGUAGE", original),
+            LIMIT);
+    BoundedRun.Ended command =
+        BoundedRun.run(
+            List.of("sh", "-c", "echo ${LANGUAGE-none}${RING_DAEMON_LANGUAGE-}"),
+            Map.of("LANGUAGE", "C", "RING_DAEMON_LANGUAGE", original),
             LIMIT);
 
-    assertThat(found.output().startsWith(home.toString())).isEqualTo(taken);
+    assertThat(launched.output()).isEqualTo("C, was " + original + ".");
+    assertThat(command.output()).isEqualTo(expected);
+  }
+
+  /** Each Java is in a folder that is named after its version. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          JAVA_HOME=$0/25.0.3                                | 25.0.3
+          JAVA_HOME=$0/26-ea PATH=$0/25.0.3/bin              | 26-ea
+          JAVA_HOME=$0/24.0.2 PATH=$0/25.0.3/bin             | 25.0.3
+          PATH=$0/1.8.0_402/bin:$0/17/bin:$0/25.0.3/bin      | 25.0.3
+          link 25.0.3                                        | 25.0.3
+          link 17; jvms=$0                                   | 25.0.3
+          script 26-ea; jvms=$0                              | 26-ea
+          script 17; jvms=$0                                 | 25.0.3
+          own=$0/25.0.3 JAVA_HOME=$0/26-ea                   | 25.0.3
+          own=$0/25.0.3 RING_DAEMON_JAVA_HOME=$0/26-ea       | 26-ea
+          own=$0/25.0.3 RING_DAEMON_JAVA_HOME=$0/17          | 17 isn't the folder of Java 25 or newer. Correct the variable, or unset it.
+          JAVA_HOME=$0/17; link 24.0.2                       | Install one, or use a package of ring-daemon that has its own.
+          """)
+  void theFirstJavaThatIsNewEnoughIsTaken(String host, String outcome) {
+    String script =
+        """
+        for version in 1.8.0_402 17 24.0.2 25.0.3 26-ea; do
+          mkdir -p $version/bin
+          cp bin/java $version/bin
+          printf 'IMPLEMENTOR="A B"\\nJAVA_VERSION="%%s"\\nJAVA_VERSION_DATE="2026"\\n' $version >$version/release
+        done
+        mkdir -p usr/bin
+        ln -s "$(command -v readlink)" "$(command -v sed)" "$(command -v ln)" "$(command -v chmod)" usr/bin
+        link() { ln -s "$0/$1/bin/java" usr/bin; }
+        script() {
+          printf '#!/bin/sh\\necho "    java.home = %%s" >&2' "$0/$1" >usr/bin/java
+          chmod +x usr/bin/java
+        }
+        PATH=$0/usr/bin JAVA_HOME= own= jvms=$0/none
+        %s
+        find_java "$own" "$jvms"
+        echo "$java_home"
+        """;
+
+    assertThat(run(script.formatted(host), Map.of()).output()).endsWith(outcome);
   }
 
   /** Runs {@code script} with the launcher's functions, and echo in place of Java. */
@@ -118,20 +158,21 @@ class LauncherTest {
         .isEqualTo(code);
   }
 
-  @Test
-  void anUpdateOfJavaReplacesItsArchive() {
+  @ParameterizedTest
+  @ValueSource(strings = {"java_build=later", "mv jdk later; take_java \"$0/later\""})
+  void anUpdateOfJavaReplacesItsArchive(String update) {
     String script =
         """
-        java=$0/bin/java
+        mkdir jdk
+        mv bin release jdk
+        take_java "$0/jdk"
         make_archive "$0"
-        mkdir lib
-        touch -t 200001010000 "$archive.made"
-        touch -t 200101010000 lib/modules
+        %s
         make_archive "$0"
         find_archive "$0" && echo *.made
         """;
 
-    assertThat(run(script, Map.of()).output()).isEqualTo("classes-1.made");
+    assertThat(run(script.formatted(update), Map.of()).output()).isEqualTo("classes-1.made");
   }
 
   @Test
@@ -159,40 +200,25 @@ class LauncherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"17, false", "17.0.15, false", "21.0.7, true", "25, true"})
-  void onlyJava17StopsCountingCalls(String version, boolean counts) {
-    String script =
-"""
-echo "JAVA_VERSION=\\"$VERSION\\"" >release
-ln -s bin/java link
-java=$0/link
-set_compiling
-echo "$compiling"
-""";
-
-    String options = run(script, Map.of("VERSION", version)).output();
-    assertThat(options).contains("Tier4");
-    assertThat(options.contains("-XX:-C1ProfileCalls")).isEqualTo(!counts);
-  }
-
-  @ParameterizedTest
   @CsvSource({
     "true, fits",
-    "ln -s bin/java link; java=link, fits",
-    "touch -t 202101010000 a.jar, old",
-    "mkdir lib; touch lib/modules, old",
-    "java=/bin/true, none",
-    "mkdir moved; mv classes-* moved; folder=$0/moved, none"
+    "ln -s . link; take_java link, fits",
+    "mkdir lib; touch lib/modules release, fits",
+    "mkdir moved; mv bin release classes-* moved; take_java moved; folder=moved, fits",
+    "touch -t 202101010000 a.jar, none",
+    "echo 'JAVA_RUNTIME_VERSION=\"25+2\"' >>release; touch -t 200001010000 release; take_java ., none",
+    "mkdir other; cp -R bin release other; take_java other, none"
   })
-  void anArchiveIsOnlyForItsJavaFolderAndJars(String change, String found) {
+  void anArchiveIsOnlyForItsBuildOfJavaAndItsJars(String change, String found) {
     String script =
         """
-        java=$0/bin/java folder=$0
+        take_java "$0"
+        folder=$0
         make_archive "$0"
         touch -t 201901010000 a.jar
         touch -t 202001010000 classes-*
         %s
-        if find_archive "$folder" a.jar; then echo fits; elif [ "$archive" ]; then echo old; else echo none; fi
+        if find_archive "$folder" a.jar; then echo fits; else echo "none$archive"; fi
         """;
 
     assertThat(run(script.formatted(change), Map.of()).output()).isEqualTo(found);
