@@ -231,7 +231,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- "mvn -Prelease -DskipTests package" leaves the packages in ring-daemon/target/packages. -->
+      <!-- "mvn -Prelease -Dmaven.test.skip package" leaves the packages in ring-daemon/target/packages. -->
       <id>release</id>
       <properties>
         <it.excluded>none</it.excluded>
