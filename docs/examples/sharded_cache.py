@@ -9,8 +9,6 @@ The processes send each other lines of "KEY VERSION VALUE", with KEY and VALUE p
 VALUE. ShardedCache.java does the same, so both can share a ring. Unlike a real cache, it has no authentication and never evicts a key.
 """
 
-from __future__ import annotations
-
 import contextlib
 import http.client
 import signal

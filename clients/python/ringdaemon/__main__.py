@@ -1,7 +1,5 @@
 """Prints the owners of keys: python3 -m ringdaemon RING KEY..."""
 
-from __future__ import annotations
-
 import sys
 
 from ._ring_client import RingClient

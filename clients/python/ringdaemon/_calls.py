@@ -1,7 +1,5 @@
 """Calls a program's functions, which may be plain or async."""
 
-from __future__ import annotations
-
 import asyncio
 import concurrent.futures
 import contextlib

@@ -1,7 +1,5 @@
 """Checks of the arguments that programs pass."""
 
-from __future__ import annotations
-
 import inspect
 import math
 from collections.abc import Iterable, Mapping

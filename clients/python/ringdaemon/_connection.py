@@ -1,7 +1,5 @@
 """HTTP requests to a daemon."""
 
-from __future__ import annotations
-
 import contextlib
 import http.client
 import json

@@ -1,7 +1,5 @@
 """Finds a daemon: its URL, token and certificates."""
 
-from __future__ import annotations
-
 import contextlib
 import copy
 import ipaddress

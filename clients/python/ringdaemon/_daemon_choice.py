@@ -1,7 +1,5 @@
 """The rule for which daemon a worker asks, without sockets or a clock."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from typing import NamedTuple

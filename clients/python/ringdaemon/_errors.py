@@ -1,7 +1,5 @@
 """The exceptions that programs catch, and the logger for all other problems."""
 
-from __future__ import annotations
-
 import logging
 import time
 

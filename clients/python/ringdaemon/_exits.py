@@ -1,7 +1,5 @@
 """Exits: when the process ends, its workers and candidates leave, and their tasks get their stop time."""
 
-from __future__ import annotations
-
 import atexit
 import sys
 import threading

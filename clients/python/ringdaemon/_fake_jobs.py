@@ -1,7 +1,5 @@
 """Jobs without daemons, for unit tests."""
 
-from __future__ import annotations
-
 import math
 import threading
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The election of a FakeRing's leader."""
 
-from __future__ import annotations
-
 import math
 import threading
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """A pool and an election without daemons, for unit tests."""
 
-from __future__ import annotations
-
 import contextlib
 import itertools
 import math

@@ -1,7 +1,5 @@
 """A ring without daemons, for unit tests."""
 
-from __future__ import annotations
-
 import contextlib
 import math
 import os

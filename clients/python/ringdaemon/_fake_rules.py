@@ -1,7 +1,5 @@
 """What daemons refuse, so that the fakes refuse it too. Each function returns the reason, or an empty text."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Mapping

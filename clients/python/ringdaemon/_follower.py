@@ -1,7 +1,5 @@
 """Follows a ring through a daemon's event stream, also in a forked child."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import math

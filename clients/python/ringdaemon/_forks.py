@@ -4,8 +4,6 @@ With gevent, threads are greenlets, and those survive a fork. So the library's g
 in a child. They aren't killed, because their `finally` blocks would act for the parent, for example on its database connection.
 """
 
-from __future__ import annotations
-
 import functools
 import importlib
 import inspect

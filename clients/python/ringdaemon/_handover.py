@@ -1,7 +1,5 @@
 """Calls a program's listener when the keys that it holds change."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from ._calls import _Call, _Function

@@ -1,7 +1,5 @@
 """What a worker's or a leader's function gets: the permission to work, while a lease lasts."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import sys

@@ -1,7 +1,5 @@
 """The rule that keeps an older view in use while daemons restart."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ._ring import _View

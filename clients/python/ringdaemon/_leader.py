@@ -1,7 +1,5 @@
 """Elects one process as the leader, and finds it. An election is a pool with one item."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import math

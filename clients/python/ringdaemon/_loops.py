@@ -1,7 +1,5 @@
 """Event loops: the caller's, the library's own, and waiting without blocking one."""
 
-from __future__ import annotations
-
 import asyncio
 import concurrent.futures
 import contextlib

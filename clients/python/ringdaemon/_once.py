@@ -1,7 +1,5 @@
 """Runs a function in one process of the cluster for each period, as a turn of a cron job."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import contextvars

@@ -1,7 +1,5 @@
 """Keeps a token that the library has found by itself from other users' programs, which can listen on the port of a stopped daemon."""
 
-from __future__ import annotations
-
 import contextlib
 import ipaddress
 import os

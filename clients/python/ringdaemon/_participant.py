@@ -1,7 +1,5 @@
 """Decides in which processes of a family a worker or candidate runs."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import math

@@ -1,7 +1,5 @@
 """Hides the passwords of URLs in a text that is shown or logged."""
 
-from __future__ import annotations
-
 import re
 
 # Up to the last @ of the word, because people write an @ or / in a password without encoding it.

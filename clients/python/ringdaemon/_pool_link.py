@@ -1,7 +1,5 @@
 """The requests of a pool's worker, and of an election's candidate."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import math

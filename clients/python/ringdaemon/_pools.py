@@ -1,7 +1,5 @@
 """Finds the worker of an item, and changes the items of a pool."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 from collections.abc import Iterable, Mapping

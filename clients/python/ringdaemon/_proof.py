@@ -1,7 +1,5 @@
 """Lets the daemon notice that this process has ended, so that its work moves at once (docs/pool-protocol.md)."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re

@@ -1,7 +1,5 @@
 """Registers this process at a daemon."""
 
-from __future__ import annotations
-
 import asyncio
 import concurrent.futures
 import socket

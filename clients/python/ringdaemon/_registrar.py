@@ -1,7 +1,5 @@
 """The requests that create, renew and remove a registration."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

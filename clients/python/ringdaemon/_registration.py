@@ -1,7 +1,5 @@
 """Makes this process an instance of a ring, until it leaves."""
 
-from __future__ import annotations
-
 import contextlib
 import math
 import random

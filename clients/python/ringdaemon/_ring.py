@@ -1,7 +1,5 @@
 """One view of a ring, and the lookups in it."""
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_left, bisect_right
 from collections import Counter

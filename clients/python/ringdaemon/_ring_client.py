@@ -1,7 +1,5 @@
 """Looks up the owners of keys in the latest view of a ring."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Sequence
 

@@ -1,7 +1,5 @@
 """Takes a call to the owner or the holders of a key, and repeats it while the ring changes."""
 
-from __future__ import annotations
-
 import asyncio
 import http.client
 import inspect

@@ -1,7 +1,5 @@
 """Passes a shared registration, or a candidate without a function, on to forked children, such as the workers of a web server."""
 
-from __future__ import annotations
-
 import mmap
 import threading
 import time

@@ -1,7 +1,5 @@
 """Leaves a pool, an election or a ring when the process is told to stop."""
 
-from __future__ import annotations
-
 import os
 import queue
 import signal

@@ -1,7 +1,5 @@
 """The circle of tokens: the hashes of keys, and sets of ranges."""
 
-from __future__ import annotations
-
 import itertools
 import re
 from bisect import bisect_right

@@ -1,7 +1,5 @@
 """Works on the items of a pool."""
 
-from __future__ import annotations
-
 import contextlib
 import socket
 import threading

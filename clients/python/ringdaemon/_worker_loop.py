@@ -1,7 +1,5 @@
 """Renews a worker's lease, and calls its function for each item. An election's candidate runs the same loop."""
 
-from __future__ import annotations
-
 import contextlib
 import math
 import os

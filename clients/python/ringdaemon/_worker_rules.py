@@ -1,7 +1,5 @@
 """The rules of a pool's worker, without threads, clocks or requests."""
 
-from __future__ import annotations
-
 import enum
 import heapq
 import itertools

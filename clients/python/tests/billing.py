@@ -1,7 +1,5 @@
 """The work of the programs in with_servers.py. Each step holds a file lock, and writes its begin and end into a journal."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import threading

@@ -1,7 +1,5 @@
 """Async functions, and calls that must not block an event loop."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import os

@@ -1,7 +1,5 @@
 """The client's threads stop the work in time. Only the tests move the lease clock, so the times are exact on any machine."""
 
-from __future__ import annotations
-
 import queue
 import threading
 import time

@@ -1,7 +1,5 @@
 """Another daemon stands in, with scripted daemons. ClientFallbacksIT has real ones."""
 
-from __future__ import annotations
-
 import itertools
 import os
 import signal

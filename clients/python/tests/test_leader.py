@@ -1,7 +1,5 @@
 """Leaders, refusals in the background, pools made by programs, and once(), with a scripted daemon and with the fakes."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import queue

@@ -1,7 +1,5 @@
 """What exits and forks do to a candidate. with_servers.py has the real servers."""
 
-from __future__ import annotations
-
 import signal
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """When the connection ends that tells the daemon of a crash."""
 
-from __future__ import annotations
-
 import contextlib
 import gc
 import select

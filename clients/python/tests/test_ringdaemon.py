@@ -1,7 +1,5 @@
 """Tests of the Python client that need no daemon. In clients/python: python3 -m unittest"""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import itertools

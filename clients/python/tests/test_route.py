@@ -1,7 +1,5 @@
 """route() and route_all(), in a FakeRing."""
 
-from __future__ import annotations
-
 import asyncio
 import http.client
 import socket

@@ -1,7 +1,5 @@
 """The shape of the package, and that the single file in docs/clients/python is the same client."""
 
-from __future__ import annotations
-
 import ast
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Uses the client as programs do. It is never run: with_servers.py checks its types."""
 
-from __future__ import annotations
-
 import asyncio
 from datetime import UTC, datetime
 

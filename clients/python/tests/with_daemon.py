@@ -1,7 +1,5 @@
 """Tests that need the real daemon at RING_DAEMON_URL, without accounts. PythonWebIT runs them: python3 -m unittest tests.with_daemon"""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import multiprocessing

@@ -3,8 +3,6 @@
 To run only the rows whose name has a text: ONLY=gevent python3 -m unittest tests.with_servers
 """
 
-from __future__ import annotations
-
 import concurrent.futures
 import contextlib
 import http.client

@@ -4,8 +4,6 @@
 All modules then share one namespace. So a top-level name must be unique in the package, and an import can't use "as".
 """
 
-from __future__ import annotations
-
 import ast
 from pathlib import Path
 
@@ -23,7 +21,7 @@ class Module:
         tree = ast.parse(self.text)
         self.docstring = ast.get_docstring(tree, clean=False)
         self.imports = [one for one in tree.body if isinstance(one, (ast.Import, ast.ImportFrom))]
-        end_of_imports = max(one.end_lineno or 0 for one in self.imports)
+        end_of_imports = max(one.end_lineno or 0 for one in [tree.body[0], *self.imports])
         self.code = "\n".join(self.text.split("\n")[end_of_imports:]).strip()
 
 
@@ -44,11 +42,11 @@ def standard_imports(modules: list[Module]) -> str:
         names = {alias.name for alias in one.names}
         if isinstance(one, ast.Import):
             whole |= names
-        elif not one.level and one.module != "__future__" and names:
+        elif not one.level and names:
             parts.setdefault(str(one.module), set()).update(names)
     lines = [f"import {name}" for name in sorted(whole)]
     lines += [f"from {source} import {', '.join(sorted(names, key=lambda name: (not name.isupper(), name)))}" for source, names in sorted(parts.items())]
-    return "\n".join(["from __future__ import annotations", "", *lines])
+    return "\n".join(lines)
 
 
 def comment(text: str | None) -> str:

@@ -12,10 +12,8 @@ RingClient follows a ring without joining it. work() takes items of a pool, each
 function in one process at a time, and once() in one process for each period. All functions may be async.
 FakeRing, FakePool, FakeElection and FakeJobs replace the daemons in unit tests. Problems go to the logger "ringdaemon".
 
-Standard library only, Python 3.11 or newer. docs/client-protocol.md describes the protocol and the rules.
+Standard library only, Python 3.15 or newer. docs/client-protocol.md describes the protocol and the rules.
 """
-
-from __future__ import annotations
 
 import asyncio
 import atexit
