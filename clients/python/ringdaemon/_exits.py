@@ -71,7 +71,7 @@ def _main_thread_has_ended() -> bool:
 
 
 def _ended_by_ctrl_c() -> bool:
-    return _main_thread_has_ended() and isinstance(getattr(sys, "last_value", None), KeyboardInterrupt)
+    return _main_thread_has_ended() and isinstance(getattr(sys, "last_exc", None), KeyboardInterrupt)
 
 
 _exits = _Exits()

@@ -11,7 +11,7 @@ from ._calls import _Function
 from ._checks import _check_function, _check_name, _checked_list
 from ._errors import PoolError
 from ._fake_rules import _announce_fake, _item_refusal, _ring_refusal
-from ._item import Item, Term, _Grant, _ItemType
+from ._item import Item, Term, _Grant
 from ._loops import _in_thread, _running_loop
 from ._passwords import _masked
 
@@ -25,7 +25,7 @@ class _FakeGrants:
         self._epochs = itertools.count(1)
         self._function = function
 
-    def start(self, kind: type[_ItemType], name: str, data: str = "") -> _ItemType:
+    def start[T: Item](self, kind: type[T], name: str, data: str = "") -> T:
         grant = _Grant(kind, _Function(self._function, _running_loop()), name, next(self._epochs), lambda: math.inf, data)
         grant.call.always_begins = True  # so that a test which revokes at once sees the same each time
         grant.call.ended.add_done_callback(lambda _: grant.stop())

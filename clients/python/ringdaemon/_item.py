@@ -6,14 +6,12 @@ import sys
 import threading
 import time
 from collections.abc import Callable
-from typing import Generic, TypeVar, cast
+from typing import cast
 
 from ._calls import _Call, _Function
 from ._forks import _Process
 from ._loops import _BoolOrAwaitable, _MustAwait, _running_loop
 from ._passwords import _masked
-
-_ItemType = TypeVar("_ItemType", bound="Item")
 
 
 def _lease_clock() -> float:
@@ -95,12 +93,12 @@ class _StopRequest:
             self._sleepers.pop().set_result(None)
 
 
-class _Grant(Generic[_ItemType]):
+class _Grant[T: Item]:
     """An item or term, and the call that works on it."""
 
-    def __init__(self, kind: type[_ItemType], function: _Function, name: str, epoch: int, lease_end: Callable[[], float], data: str = ""):
+    def __init__(self, kind: type[T], function: _Function, name: str, epoch: int, lease_end: Callable[[], float], data: str = ""):
         stop = _StopRequest()
-        self.item: _ItemType = kind(name, epoch, lease_end, data, _stop=stop)
+        self.item: T = kind(name, epoch, lease_end, data, _stop=stop)
         self.call = stop.call = _Call(function, self.item)
         self.stop = stop.send
         self.began = _lease_clock()

@@ -5,12 +5,11 @@ import concurrent.futures
 import contextlib
 import contextvars
 from collections.abc import Callable, Coroutine, Generator
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from ._errors import _logger
 from ._forks import _Process, _spawn
 
-_T = TypeVar("_T")
 _library_loops: dict[int, asyncio.AbstractEventLoop] = {}  # by process, because a forked child lacks the loop's thread
 _never_awaited: set[str] = set()  # the methods of which that has been logged
 
@@ -42,9 +41,9 @@ def _library_loop() -> asyncio.AbstractEventLoop:
     return _library_loops[process]
 
 
-def _start_thread(function: Callable[[], _T]) -> concurrent.futures.Future[_T]:
+def _start_thread[T](function: Callable[[], T]) -> concurrent.futures.Future[T]:
     """Runs a blocking function in a new thread. The loop's executor won't do, because the application may keep it busy."""
-    future: concurrent.futures.Future[_T] = concurrent.futures.Future()
+    future: concurrent.futures.Future[T] = concurrent.futures.Future()
     future.set_running_or_notify_cancel()
 
     def run() -> None:
@@ -58,12 +57,12 @@ def _start_thread(function: Callable[[], _T]) -> concurrent.futures.Future[_T]:
     return future
 
 
-async def _in_thread(function: Callable[[], _T]) -> _T:
+async def _in_thread[T](function: Callable[[], T]) -> T:
     """If the caller is cancelled, the function goes on."""
     return await asyncio.wrap_future(_start_thread(function))
 
 
-async def to_thread(function: Callable[..., _T], /, *arguments: object, **keywords: object) -> _T:
+async def to_thread[T](function: Callable[..., T], /, *arguments: object, **keywords: object) -> T:
     """Like asyncio.to_thread, but a cancellation takes effect only when the function has returned. So an item or term lasts that long."""
     running = asyncio.wrap_future(_start_thread(lambda: function(*arguments, **keywords)))
     try:
@@ -78,10 +77,10 @@ async def to_thread(function: Callable[..., _T], /, *arguments: object, **keywor
     return running.result()
 
 
-class _MustAwait(Coroutine[Any, Any, _T]):
+class _MustAwait[T](Coroutine[Any, Any, T]):
     """The result of a call that blocks in a thread but is awaited in a coroutine. Without the await, it would count as true."""
 
-    def __init__(self, method: str, coroutine: Coroutine[Any, Any, _T]):
+    def __init__(self, method: str, coroutine: Coroutine[Any, Any, T]):
         self._method = method
         self._coroutine = coroutine
         self._used = False
@@ -91,7 +90,7 @@ class _MustAwait(Coroutine[Any, Any, _T]):
             _never_awaited.add(self._method)
             _logger.error("A call of %s() has done nothing. In a coroutine, write `await %s(...)`", self._method, self._method)
 
-    def _use(self) -> Coroutine[Any, Any, _T]:
+    def _use(self) -> Coroutine[Any, Any, T]:
         self._used = True
         return self._coroutine
 
@@ -99,7 +98,7 @@ class _MustAwait(Coroutine[Any, Any, _T]):
         self.close()
         raise TypeError(f"in a coroutine, write `await {self._method}(...)`")
 
-    def __await__(self) -> Generator[Any, None, _T]:
+    def __await__(self) -> Generator[Any, None, T]:
         return self._use().__await__()
 
     def send(self, value: Any) -> Any:

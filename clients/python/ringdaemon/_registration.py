@@ -19,7 +19,7 @@ from ._forks import _Process, _spawn, _Thread
 from ._handover import _Listener
 from ._item import Term
 from ._leader import Leader, _candidate, _candidate_stopping
-from ._loops import _T, _in_thread, _running_loop
+from ._loops import _in_thread, _running_loop
 from ._participant import _Participant
 from ._pool_link import _PoolLink
 from ._registrar import _STATES, _Confirmation, _HttpRegistrar, _Registrar
@@ -133,7 +133,7 @@ class Registration:
         """The instances that store the key. Write to all of them. May be empty."""
         return self._client.holders(key)
 
-    def route(self, key: str | bytes, local: Callable[[], _T], remote: Callable[[Instance], _T], timeout: float = 10.0, idempotent: bool = False) -> _T:
+    def route[T](self, key: str | bytes, local: Callable[[], T], remote: Callable[[Instance], T], timeout: float = 10.0, idempotent: bool = False) -> T:
         """Returns local() if this process handles the key, and otherwise remote(owner). In a coroutine, await it.
 
         It tries again while the key has no owner, a function raises NotOwnerError, or remote() can't connect. After the timeout it
@@ -141,7 +141,7 @@ class Registration:
         have been executed. If the call is idempotent, it also tries again after I/O errors.
         """
         self._note_question()
-        return cast(_T, _Route(self._caller, key, local, remote, timeout, idempotent).run(to_all=False))
+        return cast(T, _Route(self._caller, key, local, remote, timeout, idempotent).run(to_all=False))
 
     def route_all(
         self, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float = 10.0, idempotent: bool = False

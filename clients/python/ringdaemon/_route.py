@@ -152,4 +152,4 @@ def _never_connected(error: BaseException) -> bool:
 def _is_io_error(error: BaseException) -> bool:
     if type(error).__name__ == "HTTPError":  # urllib and requests raise this OSError for an answer with an error status
         return False
-    return isinstance(error, (OSError, EOFError, http.client.HTTPException, asyncio.TimeoutError)) or _has_class(error, _BROKEN_CONNECTION)
+    return isinstance(error, (OSError, EOFError, http.client.HTTPException)) or _has_class(error, _BROKEN_CONNECTION)

@@ -8,15 +8,13 @@ import unittest
 from collections.abc import Callable, Iterable
 from datetime import UTC, datetime, timedelta
 from multiprocessing.connection import Connection
-from typing import Any, TypeVar
+from typing import Any
 from unittest import mock
 
 import ringdaemon
 from ringdaemon import Item, Leader, Worker
 
 from .test_ringdaemon import PATIENCE, cancel_when_granted, until, work_while_held
-
-_T = TypeVar("_T")
 
 
 class WithDaemon(unittest.TestCase):
@@ -90,8 +88,8 @@ class Verbs(WithDaemon):
 
 
 class Fakes(WithDaemon):
-    def agree(self, values: Iterable[_T], real: Callable[[_T], object], fake: Callable[[_T], object]) -> None:
-        def outcome(function: Callable[[_T], object], value: _T) -> str:
+    def agree[T](self, values: Iterable[T], real: Callable[[T], object], fake: Callable[[T], object]) -> None:
+        def outcome(function: Callable[[T], object], value: T) -> str:
             try:
                 function(value)
             except (ringdaemon.JobError, ringdaemon.PoolError, ringdaemon.RegistrationError) as error:

@@ -55,7 +55,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Gener
 from datetime import datetime
 from operator import attrgetter
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, Generic, NamedTuple, Protocol, Self, TypeVar, cast
+from typing import TYPE_CHECKING, Any, NamedTuple, Protocol, Self, cast
 
 __all__ = [
     "CIRCLE",
@@ -310,7 +310,6 @@ if hasattr(os, "register_at_fork"):  # Windows has no fork
 
 # ---- Event loops: the caller's, the library's own, and waiting without blocking one.
 
-_T = TypeVar("_T")
 _library_loops: dict[int, asyncio.AbstractEventLoop] = {}  # by process, because a forked child lacks the loop's thread
 _never_awaited: set[str] = set()  # the methods of which that has been logged
 
@@ -342,9 +341,9 @@ def _library_loop() -> asyncio.AbstractEventLoop:
     return _library_loops[process]
 
 
-def _start_thread(function: Callable[[], _T]) -> concurrent.futures.Future[_T]:
+def _start_thread[T](function: Callable[[], T]) -> concurrent.futures.Future[T]:
     """Runs a blocking function in a new thread. The loop's executor won't do, because the application may keep it busy."""
-    future: concurrent.futures.Future[_T] = concurrent.futures.Future()
+    future: concurrent.futures.Future[T] = concurrent.futures.Future()
     future.set_running_or_notify_cancel()
 
     def run() -> None:
@@ -358,12 +357,12 @@ def _start_thread(function: Callable[[], _T]) -> concurrent.futures.Future[_T]:
     return future
 
 
-async def _in_thread(function: Callable[[], _T]) -> _T:
+async def _in_thread[T](function: Callable[[], T]) -> T:
     """If the caller is cancelled, the function goes on."""
     return await asyncio.wrap_future(_start_thread(function))
 
 
-async def to_thread(function: Callable[..., _T], /, *arguments: object, **keywords: object) -> _T:
+async def to_thread[T](function: Callable[..., T], /, *arguments: object, **keywords: object) -> T:
     """Like asyncio.to_thread, but a cancellation takes effect only when the function has returned. So an item or term lasts that long."""
     running = asyncio.wrap_future(_start_thread(lambda: function(*arguments, **keywords)))
     try:
@@ -378,10 +377,10 @@ async def to_thread(function: Callable[..., _T], /, *arguments: object, **keywor
     return running.result()
 
 
-class _MustAwait(Coroutine[Any, Any, _T]):
+class _MustAwait[T](Coroutine[Any, Any, T]):
     """The result of a call that blocks in a thread but is awaited in a coroutine. Without the await, it would count as true."""
 
-    def __init__(self, method: str, coroutine: Coroutine[Any, Any, _T]):
+    def __init__(self, method: str, coroutine: Coroutine[Any, Any, T]):
         self._method = method
         self._coroutine = coroutine
         self._used = False
@@ -391,7 +390,7 @@ class _MustAwait(Coroutine[Any, Any, _T]):
             _never_awaited.add(self._method)
             _logger.error("A call of %s() has done nothing. In a coroutine, write `await %s(...)`", self._method, self._method)
 
-    def _use(self) -> Coroutine[Any, Any, _T]:
+    def _use(self) -> Coroutine[Any, Any, T]:
         self._used = True
         return self._coroutine
 
@@ -399,7 +398,7 @@ class _MustAwait(Coroutine[Any, Any, _T]):
         self.close()
         raise TypeError(f"in a coroutine, write `await {self._method}(...)`")
 
-    def __await__(self) -> Generator[Any, None, _T]:
+    def __await__(self) -> Generator[Any, None, T]:
         return self._use().__await__()
 
     def send(self, value: Any) -> Any:
@@ -1272,16 +1271,13 @@ def _main_thread_has_ended() -> bool:
 
 
 def _ended_by_ctrl_c() -> bool:
-    return _main_thread_has_ended() and isinstance(getattr(sys, "last_value", None), KeyboardInterrupt)
+    return _main_thread_has_ended() and isinstance(getattr(sys, "last_exc", None), KeyboardInterrupt)
 
 
 _exits = _Exits()
 
 
 # ---- What a worker's or a leader's function gets: the permission to work, while a lease lasts.
-
-_ItemType = TypeVar("_ItemType", bound="Item")
-
 
 def _lease_clock() -> float:
     """Seconds on a monotonic clock. On Linux it goes on while the host is suspended, as the leader's clock does."""
@@ -1362,12 +1358,12 @@ class _StopRequest:
             self._sleepers.pop().set_result(None)
 
 
-class _Grant(Generic[_ItemType]):
+class _Grant[T: Item]:
     """An item or term, and the call that works on it."""
 
-    def __init__(self, kind: type[_ItemType], function: _Function, name: str, epoch: int, lease_end: Callable[[], float], data: str = ""):
+    def __init__(self, kind: type[T], function: _Function, name: str, epoch: int, lease_end: Callable[[], float], data: str = ""):
         stop = _StopRequest()
-        self.item: _ItemType = kind(name, epoch, lease_end, data, _stop=stop)
+        self.item: T = kind(name, epoch, lease_end, data, _stop=stop)
         self.call = stop.call = _Call(function, self.item)
         self.stop = stop.send
         self.began = _lease_clock()
@@ -2337,7 +2333,7 @@ class _FakeGrants:
         self._epochs = itertools.count(1)
         self._function = function
 
-    def start(self, kind: type[_ItemType], name: str, data: str = "") -> _ItemType:
+    def start[T: Item](self, kind: type[T], name: str, data: str = "") -> T:
         grant = _Grant(kind, _Function(self._function, _running_loop()), name, next(self._epochs), lambda: math.inf, data)
         grant.call.always_begins = True  # so that a test which revokes at once sees the same each time
         grant.call.ended.add_done_callback(lambda _: grant.stop())
@@ -4676,7 +4672,7 @@ def _never_connected(error: BaseException) -> bool:
 def _is_io_error(error: BaseException) -> bool:
     if type(error).__name__ == "HTTPError":  # urllib and requests raise this OSError for an answer with an error status
         return False
-    return isinstance(error, (OSError, EOFError, http.client.HTTPException, asyncio.TimeoutError)) or _has_class(error, _BROKEN_CONNECTION)
+    return isinstance(error, (OSError, EOFError, http.client.HTTPException)) or _has_class(error, _BROKEN_CONNECTION)
 
 
 # ---- Makes this process an instance of a ring, until it leaves.
@@ -4784,7 +4780,7 @@ class Registration:
         """The instances that store the key. Write to all of them. May be empty."""
         return self._client.holders(key)
 
-    def route(self, key: str | bytes, local: Callable[[], _T], remote: Callable[[Instance], _T], timeout: float = 10.0, idempotent: bool = False) -> _T:
+    def route[T](self, key: str | bytes, local: Callable[[], T], remote: Callable[[Instance], T], timeout: float = 10.0, idempotent: bool = False) -> T:
         """Returns local() if this process handles the key, and otherwise remote(owner). In a coroutine, await it.
 
         It tries again while the key has no owner, a function raises NotOwnerError, or remote() can't connect. After the timeout it
@@ -4792,7 +4788,7 @@ class Registration:
         have been executed. If the call is idempotent, it also tries again after I/O errors.
         """
         self._note_question()
-        return cast(_T, _Route(self._caller, key, local, remote, timeout, idempotent).run(to_all=False))
+        return cast(T, _Route(self._caller, key, local, remote, timeout, idempotent).run(to_all=False))
 
     def route_all(
         self, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float = 10.0, idempotent: bool = False
