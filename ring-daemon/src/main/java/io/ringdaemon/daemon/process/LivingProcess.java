@@ -94,7 +94,7 @@ record LivingProcess(
   }
 
   /** Reads "pid (name) state parent group session …"; the name may hold anything. */
-  static Optional<LivingProcess> read(String pid) {
+  private static Optional<LivingProcess> read(String pid) {
     String text = text(pid, "/stat");
     int nameEnd = text.lastIndexOf(')');
     String[] fields = text.substring(nameEnd + 1).split(" ", STARTED + 2);

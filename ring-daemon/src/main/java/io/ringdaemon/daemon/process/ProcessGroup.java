@@ -3,7 +3,6 @@ package io.ringdaemon.daemon.process;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,9 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * A command and all it started, in a session and process group of its own, so that all of it can be
@@ -31,16 +28,6 @@ public final class ProcessGroup {
   /** Runs its arguments in a session of their own. */
   public static final String SESSION = script(ProcessGroup.class, "session.sh");
 
-  private static final String KILL =
-      """
-      trap '' INT TERM HUP
-      read -r first others || exit
-      kill -s "$1" -- "$first"
-      sent=$?
-      [ -z "$others" ] || kill -s "$1" $others
-      exit $sent
-      """;
-
   private static final Duration STEP = Duration.ofMillis(20);
 
   private final Process process;
@@ -49,6 +36,7 @@ public final class ProcessGroup {
   private ProcessGroup(Process process, String tag, Optional<Path> folder) {
     this.process = process;
     this.membership = new Membership(process, tag, folder);
+    Kill.linkWhileRunning(process);
   }
 
   /** Starts {@code command} with the environment and redirections of {@code settings}. */
@@ -63,7 +51,8 @@ public final class ProcessGroup {
     return new ProcessGroup(inSession(command, settings), tag, Optional.of(folder));
   }
 
-  private static Process inSession(List<String> command, ProcessBuilder settings)
+  /** Starts a helper that this program never signals, in a session of its own. */
+  public static Process inSession(List<String> command, ProcessBuilder settings)
       throws IOException {
     List<String> whole = new ArrayList<>(List.of("sh", "-c", SESSION, "session"));
     whole.addAll(command);
@@ -126,79 +115,28 @@ public final class ProcessGroup {
    * nested command gets only KILL, because its own program passes the others on.
    */
   public boolean signal(String name) {
+    // Linking takes time, and what su starts between the search and the signal may be lost.
+    Kill kill = new Kill(name);
     // Found first, so that what the command starts in answer to the signal doesn't get it.
-    return send(
-        name,
-        () -> {
-          List<LivingProcess> members = members();
-          boolean reused = membership.numberReused();
-          String group = Long.toString(process.pid());
-          List<String> targets = new ArrayList<>(List.of(reused ? "none" : "-" + group));
-          for (LivingProcess member : members) {
-            if ((reused || !member.group().equals(group))
-                && (name.equals("KILL") || !membership.isNested(member))) {
-              targets.add(member.pid());
-            }
-          }
-          return String.join(" ", targets);
-        });
+    List<LivingProcess> members = members();
+    boolean reused = membership.numberReused();
+    boolean sent = !reused && kill.toGroup(process.pid()) == Kill.Result.SENT;
+    String group = Long.toString(process.pid());
+    for (LivingProcess member : members) {
+      if ((reused || !member.group().equals(group))
+          && (name.equals("KILL") || !membership.isNested(member))) {
+        kill.toProcess(Long.parseLong(member.pid()));
+      }
+    }
+    return sent;
   }
 
   /** Sends {@code HUP}, {@code USR1} … to the command alone, as long as it is there. */
   public void signalCommand(String name) {
+    Kill kill = new Kill(name);
     if (process.isAlive()) {
-      send(name, () -> "" + process.pid());
+      kill.toProcess(process.pid());
     }
-  }
-
-  /**
-   * Returns whether the first target has got the signal. The shell starts before the targets are
-   * looked for, because what {@code su} starts between search and signal may be lost.
-   */
-  private boolean send(String name, Supplier<String> targets) {
-    try {
-      Process kill =
-          new ProcessBuilder("sh", "-c", KILL, "kill", name)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      try (OutputStream line = kill.getOutputStream()) {
-        line.write(targets.get().concat("\n").getBytes(StandardCharsets.US_ASCII));
-      }
-      return kill.waitFor(1, TimeUnit.SECONDS) && kill.exitValue() == 0;
-    } catch (IOException noProcess) {
-      return sendWithoutShell(name, targets.get());
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
-      return true;
-    }
-  }
-
-  /**
-   * For when no process can be started. Java can signal only single processes, and only with TERM
-   * or KILL. So INT and QUIT become TERM, and other signals are lost.
-   */
-  private boolean sendWithoutShell(String name, String targets) {
-    List<String> pids = new ArrayList<>(List.of(targets.split(" ", -1)));
-    String group = Long.toString(process.pid());
-    if (pids.remove("-" + group)) {
-      members().stream().filter(it -> it.group().equals(group)).forEach(it -> pids.add(it.pid()));
-      if (process.isAlive()) { // there may be no /proc, or no group yet
-        pids.add(group);
-      }
-    }
-    pids.remove("none");
-    boolean reached = false;
-    for (String pid : Set.copyOf(pids)) {
-      Optional<ProcessHandle> target = ProcessHandle.of(Long.parseLong(pid));
-      reached |=
-          switch (name) {
-            case "KILL" -> target.filter(ProcessHandle::destroyForcibly).isPresent();
-            case "TERM", "INT", "QUIT" -> target.filter(ProcessHandle::destroy).isPresent();
-            default -> target.isPresent();
-          };
-    }
-    return reached;
   }
 
   /** Waits up to {@code limit} until nobody is left; whether that is so. */
@@ -222,23 +160,15 @@ public final class ProcessGroup {
         && membership
             .find(Duration.ZERO)
             .map(it -> it.complete() && it.processes().isEmpty())
-            .orElseGet(() -> !signal("0"))
+            .orElseGet(() -> !signal(Kill.PROBE))
         && !hasHiddenProcess();
   }
 
   /** Where the processes of other users are hidden, only a refused signal shows them. */
   private boolean hasHiddenProcess() {
-    if (ProcessMark.of(1).isPresent() || membership.numberReused()) {
-      return false;
-    }
-    String ask = "case $(kill -s 0 -- \"-$1\" 2>&1) in *permitted*) exit 1 ;; esac";
-    ProcessBuilder settings = new ProcessBuilder("sh", "-c", ask, "kill", "" + process.pid());
-    settings.environment().put("LC_ALL", "C");
-    try {
-      return settings.start().onExit().join().exitValue() != 0;
-    } catch (IOException unknown) {
-      return true;
-    }
+    return ProcessMark.of(1).isEmpty()
+        && !membership.numberReused()
+        && new Kill(Kill.PROBE).toGroup(process.pid()) == Kill.Result.NOT_PERMITTED;
   }
 
   /** The names of its living processes, each once. */
@@ -277,9 +207,8 @@ public final class ProcessGroup {
 
   /** Sends TERM to all its processes, also to a command that has no group yet. */
   public void terminate() {
-    // signal() also fails if it was only slow. Check for the group, so that no TERM is sent twice.
-    String id = "" + process.pid();
-    if (!signal("TERM") && LivingProcess.read(id).filter(it -> it.session().equals(id)).isEmpty()) {
+    // Checked first, so that a short command that has ended doesn't wait for kill(2) to be linked.
+    if (!isEmpty() && !signal("TERM")) {
       signalCommand("TERM");
     }
   }

@@ -119,7 +119,7 @@ public final class Guard implements AutoCloseable {
     settings.environment().putAll(elsewhere.environment());
     settings.environment().put("GUARD_SCRIPT", SCRIPT);
     settings.environment().put("GUARD_ELSEWHERE", elsewhere.script());
-    return ProcessGroup.start(line, settings).process();
+    return ProcessGroup.inSession(line, settings);
   }
 
   private static boolean isReady(Process script) throws IOException {

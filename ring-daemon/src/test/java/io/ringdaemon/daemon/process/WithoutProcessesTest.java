@@ -12,11 +12,11 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A Java that can't start processes any more still stops those that it has. */
+/** A Java that can't start processes any more still signals and stops those that it has. */
 @EnabledOnOs(OS.LINUX)
 class WithoutProcessesTest {
   private static final String COMMAND =
-      "(trap '' TERM; touch stubborn; exec sleep 600) & trap 'touch stopped; exit' TERM; touch began; wait";
+      "(trap '' TERM; touch stubborn; exec sleep 600) & trap 'touch reloaded' USR1; trap 'touch stopped; exit' TERM; touch began; wait; wait";
 
   /** Its PATH is one folder, and loses the shell. */
   public static void main(String[] args) throws Exception {
@@ -27,6 +27,10 @@ class WithoutProcessesTest {
       Thread.sleep(10);
     }
     Files.delete(Path.of("sh"));
+    group.signalCommand("USR1");
+    while (!Files.exists(Path.of("reloaded"))) {
+      Thread.sleep(10);
+    }
     group.terminate();
     while (!Files.exists(Path.of("stopped"))) {
       Thread.sleep(10);
@@ -36,12 +40,13 @@ class WithoutProcessesTest {
   }
 
   @Test
-  void termAndKillReachAllProcessesOfTheCommand(@TempDir Path folder) throws Exception {
+  void signalsReachTheProcessesOfTheCommand(@TempDir Path folder) throws Exception {
     Files.createSymbolicLink(folder.resolve("sh"), Path.of("/bin/sh"));
     String java = Path.of(System.getProperty("java.home"), "bin/java").toString();
     ProcessBuilder settings =
         new ProcessBuilder(
             java,
+            "--enable-native-access=ALL-UNNAMED",
             "-XX:TieredStopAtLevel=1",
             "-cp",
             System.getProperty("java.class.path"),
@@ -50,7 +55,9 @@ class WithoutProcessesTest {
     settings.environment().put("PATH", folder.toString());
     Process process = settings.directory(folder.toFile()).start();
     try {
-      assertThat(process.waitFor(1, TimeUnit.MINUTES)).as("the command has got TERM").isTrue();
+      assertThat(process.waitFor(1, TimeUnit.MINUTES))
+          .as("the command has got USR1 and TERM")
+          .isTrue();
       assertThat(process.exitValue()).as("nothing is left after KILL").isZero();
     } finally {
       process.descendants().forEach(ProcessHandle::destroyForcibly);

@@ -523,7 +523,7 @@ class LeasedCommandTest {
     settings.environment().put("PATH", bin.toString());
     ProcessGroup group = ProcessGroup.start(List.of("sh", "-c", "sleep 60 & wait"), settings);
     until("a group of its own", () -> group.signal("0"));
-    group.signal("KILL"); // also false if sending it takes more than a second
+    assertThat(group.signal("KILL")).isTrue();
     assertThat(group.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
     assertThat(group.awaitEmpty(Duration.ofSeconds(10))).isTrue();
   }

@@ -79,14 +79,16 @@ final class ChildTask implements ItemTask {
   }
 
   /**
-   * Starts and stops a command that does nothing. A host that can't do that should take no items.
-   * It also loads this code, which would otherwise delay the first hand-over.
+   * Runs a command that does nothing. A host that can't do that should take no items. It also loads
+   * this code, which would otherwise delay the first hand-over.
    */
   void rehearse() throws IOException {
     var lease = new Renewal.Granted(Moment.now(), Duration.ofMinutes(1));
     try (LeasedCommand child =
         LeasedCommand.start(
             LeasedCommand.Kind.ITEM, List.of("/bin/sh", "-c", ":"), Map.of(), grace, lease)) {
+      // A signal would make the worker's start wait until kill(2) is linked.
+      LeasedWork.ends(child.process(), grace.usual());
       child.end();
     } catch (IOException e) {
       throw new IOException("Can't start commands on this host: " + Failures.message(e), e);
