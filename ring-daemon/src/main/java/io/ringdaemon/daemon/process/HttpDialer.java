@@ -1,7 +1,6 @@
 package io.ringdaemon.daemon.process;
 
 import io.ringdaemon.client.internal.HostDialer;
-import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.daemon.local.Background;
 import io.ringdaemon.text.Failures;
 import java.net.ConnectException;
@@ -15,9 +14,10 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -31,20 +31,22 @@ import javax.net.ssl.SSLParameters;
  * got.
  *
  * <p><b>Threading:</b> any thread; lookups run on threads of its own. <b>Bounds:</b> {@value
- * #MAX_CLIENTS} clients. One that is dropped ends when it is collected.
+ * #MAX_CLIENTS} clients. The least recently used one is shut down, and finishes its requests.
  */
 public final class HttpDialer {
-  private static final int MAX_CLIENTS = 16;
+  static final int MAX_CLIENTS = 16;
   private static final Executor THREADS =
       Executors.newCachedThreadPool(task -> Background.thread("http-call", task));
 
   /**
    * What Java can only set for a whole client. {@code tlsName} is empty if the URL has the name.
    */
-  private record Settings(Optional<Duration> connectTimeout, String tlsName) {}
+  record Settings(Optional<Duration> connectTimeout, String tlsName) {}
 
   private final Supplier<HttpClient.Builder> builders;
-  private final Map<Settings, HttpClient> clients = BoundedMap.lru(MAX_CLIENTS); // guarded by this
+
+  /** The least recently used is first. Guarded by this. */
+  private final SequencedMap<Settings, HttpClient> clients = new LinkedHashMap<>();
 
   public HttpDialer(Supplier<HttpClient.Builder> builders) {
     this.builders = builders;
@@ -73,8 +75,15 @@ public final class HttpDialer {
     return result;
   }
 
-  private synchronized HttpClient client(Settings settings) {
-    return clients.computeIfAbsent(settings, this::newClient);
+  /** Synchronized, so that no client is shut down before it has the request. Doesn't block. */
+  synchronized <T> CompletableFuture<HttpResponse<T>> sendAsync(
+      Settings settings, HttpRequest request, BodyHandler<T> body) {
+    HttpClient client = clients.computeIfAbsent(settings, this::newClient);
+    clients.putLast(settings, client);
+    if (clients.size() > MAX_CLIENTS) {
+      clients.sequencedValues().removeFirst().shutdown();
+    }
+    return client.sendAsync(request, body);
   }
 
   private HttpClient newClient(Settings settings) {
@@ -159,7 +168,7 @@ public final class HttpDialer {
       if (result.isDone()) {
         return new CompletableFuture<>();
       }
-      CompletableFuture<HttpResponse<T>> sent = client(settings).sendAsync(next.build(), body);
+      CompletableFuture<HttpResponse<T>> sent = sendAsync(settings, next.build(), body);
       var unused =
           result.whenComplete(
               (response, failure) -> {

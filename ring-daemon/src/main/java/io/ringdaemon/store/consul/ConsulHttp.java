@@ -70,7 +70,7 @@ final class ConsulHttp implements AutoCloseable {
   }
 
   private final ConsulConfig config;
-  private volatile HttpClient client;
+  private HttpClient client; // guarded by this
   private volatile String token;
   private final AtomicReference<String> host = new AtomicReference<>("");
   private final Map<Object, CompletableFuture<?>> pending = new ConcurrentHashMap<>();
@@ -92,12 +92,22 @@ final class ConsulHttp implements AutoCloseable {
     return builder.build();
   }
 
-  /** A replaced client finishes its requests, and ends when it is collected. */
+  /** A replaced client finishes its requests, and then closes its connections. */
   void renewCredentials(String next) {
     if (config.tls().isPresent()) {
-      client = newClient(config);
+      replaceClient(newClient(config));
     }
     token = next;
+  }
+
+  private synchronized void replaceClient(HttpClient next) {
+    client.shutdown();
+    client = next;
+  }
+
+  /** Synchronized, so that the client isn't shut down before it has the request. Doesn't block. */
+  private synchronized CompletableFuture<HttpResponse<byte[]>> sendAsync(HttpRequest request) {
+    return client.sendAsync(request, _ -> new Bounded());
   }
 
   /**
@@ -197,8 +207,7 @@ final class ConsulHttp implements AutoCloseable {
     if (!token.isEmpty()) {
       request.header("X-Consul-Token", token);
     }
-    CompletableFuture<HttpResponse<byte[]>> sent =
-        client.sendAsync(request.build(), info -> new Bounded());
+    CompletableFuture<HttpResponse<byte[]>> sent = sendAsync(request.build());
     Object id = new Object();
     pending.put(id, sent);
     // HttpRequest.timeout doesn't cover the body.
@@ -260,6 +269,9 @@ final class ConsulHttp implements AutoCloseable {
 
   @Override
   public void close() {
+    synchronized (this) {
+      client.shutdown(); // HttpClient.close would block
+    }
     pending.values().forEach(sent -> sent.cancel(true));
   }
 

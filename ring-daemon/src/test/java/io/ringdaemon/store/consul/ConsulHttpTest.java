@@ -1,16 +1,25 @@
 package io.ringdaemon.store.consul;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.ringdaemon.daemon.TwoAddresses;
+import io.ringdaemon.store.TestCertificate;
 import io.ringdaemon.store.Tls;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ServerSocketFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ConsulHttpTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
   @Test
   @Tag("slow")
   void aHostThatHasMovedIsFoundAfterAFailedRequest(@TempDir Path folder) throws IOException {
@@ -30,6 +41,47 @@ class ConsulHttpTest {
   void theNextAddressOfANameIsUsedAfterAFailedRequest(String kind, @TempDir Path folder)
       throws IOException {
     assertThat(TwoAddresses.run(ConsulHttpTest.class, folder, kind)).endsWith("found");
+  }
+
+  @Test
+  @Tag("slow")
+  void aReplacedClientFinishesItsRequestAndClosesItsConnection(@TempDir Path folder)
+      throws Exception {
+    TestCertificate made = TestCertificate.make(folder, "consul.test");
+    var context =
+        (JdkSslContext)
+            SslContextBuilder.forServer(made.cert().toFile(), made.key().toFile())
+                .sslProvider(SslProvider.JDK)
+                .build();
+    ServerSocketFactory sockets = context.context().getServerSocketFactory();
+    try (var server = sockets.createServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        var http = new ConsulHttp(config("127.0.0.1:" + server.getLocalPort(), "tls", PATIENCE))) {
+      server.setSoTimeout((int) PATIENCE.toMillis());
+      var response = http.get("/");
+      http.renewCredentials("");
+
+      try (Socket connection = server.accept()) {
+        connection.setSoTimeout(20_000); // a running client keeps an idle connection for 30 s
+        var lines = new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8));
+        assertThat(lines.readLine()).startsWith("GET / ");
+        connection
+            .getOutputStream()
+            .write("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ntrue".getBytes(UTF_8));
+
+        assertThat(response.thenApply(it -> it.body())).succeedsWithin(PATIENCE).isEqualTo("true");
+        assertThat(lines.readAllLines()).as("the rest, until the connection closes").endsWith("");
+      }
+    }
+  }
+
+  @Test
+  void aClosedClientSendsNothing() throws IOException {
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var http = new ConsulHttp(config("127.0.0.1:" + server.getLocalPort(), "plain", PATIENCE));
+      http.close();
+
+      assertThat(http.get("/")).isCompletedExceptionally();
+    }
   }
 
   /** Neither server answers. With an argument, the name keeps both addresses. */
@@ -53,7 +105,10 @@ class ConsulHttpTest {
   }
 
   private static ConsulConfig config(String host, String kind) {
-    Duration limit = Duration.ofMillis(100);
+    return config(host, kind, Duration.ofMillis(100));
+  }
+
+  private static ConsulConfig config(String host, String kind, Duration limit) {
     Tls tls = new Tls("", "", "", kind.isEmpty() ? "consul.test" : "", true, List.of(), "");
     return new ConsulConfig(
         host,
