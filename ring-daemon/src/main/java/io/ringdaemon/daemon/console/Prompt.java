@@ -61,20 +61,8 @@ public interface Prompt {
     }
   }
 
-  /**
-   * Until Java 21 there is a console only on a terminal; since 22 always, and it knows whether it
-   * is on one.
-   */
-  @SuppressWarnings("SystemConsoleNull")
+  /** Some providers of a console also offer one without a terminal. */
   private static Optional<Console> terminalConsole() {
-    Optional<Console> console = Optional.ofNullable(System.console());
-    try {
-      var isTerminal = Console.class.getMethod("isTerminal");
-      return console.isPresent() && (Boolean) isTerminal.invoke(console.get())
-          ? console
-          : Optional.empty();
-    } catch (ReflectiveOperationException before22) {
-      return console;
-    }
+    return Optional.ofNullable(System.console()).filter(Console::isTerminal);
   }
 }

@@ -11,8 +11,7 @@ import java.net.URL;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscriber;
-import java.net.http.HttpResponse.BodySubscribers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
@@ -47,10 +46,9 @@ final class Download {
     long end = System.nanoTime() + limit.toNanos();
     URL url = URI.create(address).toURL();
     for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-      BodySubscriber<InputStream> body = BodySubscribers.ofInputStream();
-      HttpResponse<InputStream> response = send(checked(url), left(end), body);
+      HttpResponse<InputStream> response = send(checked(url), left(end));
       if (response.statusCode() == 200) {
-        parseWithin(left(end), response.body(), body, parser);
+        parseWithin(left(end), response.body(), parser);
         return;
       }
       response.body().close();
@@ -60,17 +58,15 @@ final class Download {
   }
 
   /** The wait for a response ends with its headers, so a timer closes content that is too slow. */
-  private static void parseWithin(
-      Duration left, InputStream content, BodySubscriber<InputStream> body, Parser parser)
+  private static void parseWithin(Duration left, InputStream content, Parser parser)
       throws IOException {
     var parsed = new CompletableFuture<String>();
     var unused =
         parsed
             .orTimeout(left.toNanos(), TimeUnit.NANOSECONDS)
             .exceptionally(
-                timeout -> {
+                _ -> {
                   closeQuietly(content);
-                  body.onError(timeout); // in JDK 17, closing doesn't wake a waiting reader
                   return "";
                 });
     try (content) {
@@ -100,10 +96,9 @@ final class Download {
     }
   }
 
-  private static HttpResponse<InputStream> send(
-      HttpUrl url, Duration limit, BodySubscriber<InputStream> body) throws IOException {
+  private static HttpResponse<InputStream> send(HttpUrl url, Duration limit) throws IOException {
     HttpRequest.Builder request = HttpRequest.newBuilder().header("Accept", "application/json");
-    var response = CLIENT.send(url, request, limit, head -> body);
+    var response = CLIENT.send(url, request, limit, BodyHandlers.ofInputStream());
     try {
       return response.get(limit.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException failed) {
