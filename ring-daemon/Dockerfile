@@ -1,15 +1,15 @@
 # Builds ring-daemon from its sources. In the top folder of a clone: docker build -f ring-daemon/Dockerfile -t ring-daemon .
-FROM maven:3.9-eclipse-temurin-17 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /src
 COPY . .
-RUN mvn -B -q -DskipTests package \
+RUN mvn -B -q -Dmaven.test.skip package \
  && mkdir -p dist/bin dist/lib \
  && cp ring-daemon/src/package/ring-daemon dist/bin/ \
  && cp ring-daemon/src/package/*.sh ring-daemon/target/ring-daemon-*.jar ring-daemon/target/lib/*.jar dist/lib/ \
  && rm -f dist/lib/*-tests.jar \
  && chmod +x dist/bin/ring-daemon
 
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 COPY --from=build /src/dist /opt/ring-daemon
 ENV PATH=/opt/ring-daemon/bin:$PATH
 # The first command makes the archive of classes, with which containers start faster.
