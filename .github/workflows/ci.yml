@@ -22,25 +22,15 @@ jobs:
       image: debian:12
       options: --privileged --init # tests make network namespaces and mounts
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless
-      - uses: actions/checkout@v4
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v7
         with: {fetch-depth: 0} # earlier releases are built from the history
-      - run: .ci/install-maven
-      - uses: actions/setup-node@v4
-        with: {node-version: 26}
-      - uses: actions/setup-python@v5 # reads .python-version
-      - uses: actions/setup-java@v4
-        with: {distribution: temurin, java-version: 25}
-      - uses: actions/setup-go@v5
-        with: {go-version: "1.27", check-latest: true, cache: false}
-      - uses: actions/cache@v4
+      - uses: ./.github/actions/toolchain
+      - uses: actions/cache@v6
         with:
           path: ~/.cache/ring-daemon/partners
           key: partners-${{ matrix.part }}-${{ hashFiles('scripts/dev/partners/*/go.*', 'scripts/dev/releases.txt') }}
-      - run: |
-          ln -s "$JAVA_HOME" /usr/lib/jvm/temurin-25
-          git config --global --add safe.directory '*'
-          .ci/run --part=${{ matrix.part }}
+      - run: .ci/run --part=${{ matrix.part }}
 
   build:
     if: github.ref_type == 'tag'
@@ -50,21 +40,17 @@ jobs:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
     runs-on: ${{ matrix.runner }}
     container:
-      image: debian:12
+      image: debian:12 # the oldest supported system, because the bundled runtime and the image take its libraries
       options: --privileged # the image's archive of classes is made in a mount namespace
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends binutils ca-certificates git maven openjdk-17-jdk-headless python3-venv
-      - uses: actions/checkout@v4
+      - run: apt-get update && apt-get install -y --no-install-recommends binutils ca-certificates git
+      - uses: actions/checkout@v7
         with: {fetch-depth: 0}
-      - run: .ci/install-maven
-      - uses: actions/setup-node@v4
-        with: {node-version: 26}
-      - uses: actions/setup-python@v5 # reads .python-version
+      - uses: ./.github/actions/toolchain
       - run: |
-          git config --global --add safe.directory '*'
           scripts/dev/release "$GITHUB_REF_NAME"
           mv target/release/* files
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.runner }}
           path: files
@@ -75,7 +61,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
       - working-directory: ubuntu-24.04
         env:
           GH_TOKEN: ${{ github.token }}

@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, jdks, stalls, upgrades, samples, seeds, whole, stories, days, nodes, mesh, networks, size, daemons, referee, weights, two, five, locks, etcd, consul, etcd-tls, etcd-one, pairs, votes, paths, jobs, spring, node, targets, routing, fuzz, interop, clients, packages, java, reboots, chart]
+        part: [tests, stalls, upgrades, samples, seeds, whole, stories, days, nodes, mesh, networks, size, daemons, referee, weights, two, five, locks, etcd, consul, etcd-tls, etcd-one, pairs, votes, paths, jobs, spring, node, targets, routing, fuzz, interop, clients, packages, java, reboots, chart]
         include:
           - {part: java, packages: systemd}
           - {part: jobs, packages: cron}
@@ -29,24 +29,11 @@ jobs:
       image: debian:12
       options: --privileged --init # tests make network namespaces and mounts
     steps:
-      - run: >-
-          apt-get update && apt-get install -y --no-install-recommends
-          ca-certificates git maven openjdk-17-jdk-headless ${{ matrix.packages }}
-      - uses: actions/checkout@v4
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git ${{ matrix.packages }}
+      - uses: actions/checkout@v7
         with: {fetch-depth: 0} # earlier releases are built from the history
-      - run: .ci/install-maven
-      - uses: actions/setup-node@v4
-        with: {node-version: 26}
-      - uses: actions/setup-python@v5 # reads .python-version
-      - if: matrix.part == 'jdks'
-        uses: actions/setup-java@v4
-        with: {distribution: temurin, java-version: 25}
-      - if: matrix.part == 'jdks'
-        run: ln -s "$JAVA_HOME" /usr/lib/jvm/temurin-25
-      - uses: actions/setup-go@v5
-        with: {go-version: "1.27", check-latest: true, cache: false}
+      - uses: ./.github/actions/toolchain
       - run: |
-          git config --global --add safe.directory '*'
           .ci/install
           scripts/dev/partners/build consul
       - if: matrix.part == 'routing'
@@ -58,7 +45,7 @@ jobs:
           cp resolved/lib/systemd/systemd-resolved /lib/systemd/
       - run: scripts/thorough ${{ matrix.part }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.part }}
           path: |
