@@ -87,7 +87,7 @@ class Host:
         self.commands[name] = ["nsenter", f"--net={self.network}", *command]
         self.boot()
 
-    def start_daemon(self, seeds: list["Host"], config: dict[str, Any], own_clock: bool = False) -> None:
+    def start_daemon(self, seeds: list[Host], config: dict[str, Any], own_clock: bool = False) -> None:
         common = {
             "node_name": self.name,
             "server": {"http_listen_address": "0.0.0.0", "allow_insecure": True},

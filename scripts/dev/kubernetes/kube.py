@@ -106,7 +106,7 @@ class Pod:
     def delete(self, *options: str) -> None:
         kubectl("delete", "pod", self.name, "-n", self.namespace, *options)
 
-    def again(self) -> "Pod":
+    def again(self) -> Pod:
         return next(it for it in pods(DAEMONS) if it.uid == self.uid)
 
     def ask(self, path: str, token: str = "") -> tuple[int, str]:

@@ -150,7 +150,7 @@ class RefereeHost(Host):
     def use_endpoint(self, member: Host) -> None:
         self._options.append(f"--set=rings.default.kvstore.etcd.endpoints=[{member.ip}:2379]")
 
-    def use_seeds(self, seeds: list["RefereeHost"]) -> None:
+    def use_seeds(self, seeds: list[RefereeHost]) -> None:
         self._options += [f"--join={it.ip}:7946" for it in seeds]
 
     def replace_endpoint(self, old: Host, new: Host) -> None:

@@ -171,7 +171,7 @@ class Pairs:
         until("a daemon warns", lambda: any(it["code"] == "samples_undelivered" for host in self._hosts for it in warnings_in(host.get("/health"))), pause=1)
         self.recover()
 
-    def _series(self, seconds: float) -> list["Series"]:
+    def _series(self, seconds: float) -> list[Series]:
         status, body = self._receiver.ask("/api/v1/query?query=" + quote(f"{WATCHED}[{seconds:.0f}s]"), port=9090)
         return [Series(it["metric"], [sample[0] for sample in it["values"]]) for it in json.loads(body)["data"]["result"]] if status == 200 else []
 
@@ -188,7 +188,7 @@ class Pairs:
         doubled = sum(len(it.doubled()) for it in all_series if it.is_exporters)
         return f"The longest gap took {longest:.0f} s of the {FAILOVER_GAP} s that the manual allows. {doubled} samples were doubled in partitions"
 
-    def _faults(self, series: "Series", ended: float) -> Iterator[str]:
+    def _faults(self, series: Series, ended: float) -> Iterator[str]:
         allowances = [it for it in self._allowances if it.pair == series.pair]
         for at in series.doubled():
             if not any(it.may_double and it.began - FAILOVER_GAP <= at <= it.ended for it in allowances):

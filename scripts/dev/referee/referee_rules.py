@@ -49,14 +49,14 @@ class Line(NamedTuple):
     asked: float
 
     @staticmethod
-    def parse(text: str) -> "Line":
+    def parse(text: str) -> Line:
         at, event, work, epoch, host, pid, asked = text.split()
         return Line(int(at) / 1000, event, work, int(epoch), host, int(pid), int(asked) / 1000)
 
     def task(self) -> tuple[int, int, float]:
         return self.pid, self.epoch, self.asked
 
-    def overlaps(self, latest: "Line") -> bool:
+    def overlaps(self, latest: Line) -> bool:
         """Whether this step falls into another task's grant. The journal's order, not a time, shows that "latest" began before it."""
         step = Grant(self.work, self.epoch, str(self.task()), start=self.at, stop=self.at)
         return two_at_once(step, Grant(latest.work, latest.epoch, str(latest.task()), start=float("-inf")))

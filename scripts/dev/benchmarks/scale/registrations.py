@@ -128,7 +128,7 @@ class Used(NamedTuple):
     gossiped: float
     followed: float
 
-    def since(self, before: "Used") -> "Used":
+    def since(self, before: Used) -> Used:
         return Used(*(now - then for now, then in zip(self, before)))
 
 
