@@ -3,12 +3,14 @@ package io.ringdaemon.daemon.cli;
 import io.ringdaemon.client.internal.DaemonOwner;
 import io.ringdaemon.client.internal.SocketOwners;
 import io.ringdaemon.daemon.console.Credential;
+import io.ringdaemon.daemon.process.BoundedRun;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Runs commands against a daemon of {@link Warmup}, so that the launcher can archive their classes.
@@ -39,6 +41,8 @@ public final class CommandWarmup {
       Main.execute(line.split(" "));
     }
     checkOwner();
+    // None of those commands needs a signal, but one that outlasts its limit does.
+    BoundedRun.run(List.of("sleep", "10"), Map.of(), Duration.ZERO);
     // The daemon has no TLS, but a handshake begins.
     Main.execute("rings", "--url=" + System.getenv("RING_DAEMON_URL").replace("http:", "https:"));
     Main.main(new String[] {"leader"});
