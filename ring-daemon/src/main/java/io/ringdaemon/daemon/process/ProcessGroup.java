@@ -56,7 +56,8 @@ public final class ProcessGroup {
       throws IOException {
     List<String> whole = new ArrayList<>(List.of("sh", "-c", SESSION, "session"));
     whole.addAll(command);
-    restoreLocale(settings.environment());
+    restore("LC_ALL", settings.environment());
+    restore("LANGUAGE", settings.environment());
     return settings.command(whole).start();
   }
 
@@ -65,13 +66,15 @@ public final class ProcessGroup {
     return Membership.newTag();
   }
 
-  /** Undoes in {@code environment} what the launcher changed so that Java can read UTF-8. */
-  private static void restoreLocale(Map<String, String> environment) {
-    String original = environment.remove("RING_DAEMON_LC_ALL");
+  /**
+   * Undoes the launcher's change of a variable, by which Java reads UTF-8 or reports in English.
+   */
+  private static void restore(String name, Map<String, String> environment) {
+    String original = environment.remove("RING_DAEMON_" + name);
     if (original != null && original.isEmpty()) {
-      environment.remove("LC_ALL");
+      environment.remove(name);
     } else if (original != null) {
-      environment.put("LC_ALL", original);
+      environment.put(name, original);
     }
   }
 
@@ -185,7 +188,7 @@ public final class ProcessGroup {
    * search that is younger than {@code maxAge} will do.
    */
   public void takeNotes(Duration maxAge) {
-    var unused = membership.find(maxAge);
+    var _ = membership.find(maxAge);
   }
 
   /** To be called when neither guard nor watchdog has to find its processes any more. */
