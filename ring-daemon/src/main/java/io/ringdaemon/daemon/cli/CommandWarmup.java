@@ -30,7 +30,8 @@ public final class CommandWarmup {
           "jobs",
           "work missing -- sh -c :",
           "lead default --timeout=2s -- sh -c :",
-          "job --help");
+          "job --help",
+          "version");
 
   private CommandWarmup() {}
 
