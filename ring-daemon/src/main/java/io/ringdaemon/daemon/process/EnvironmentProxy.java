@@ -102,10 +102,8 @@ final class EnvironmentProxy extends ProxySelector {
   public List<Proxy> select(URI target) {
     return List.of(
         of(target)
-            .map(
-                it ->
-                    new Proxy(
-                        Proxy.Type.HTTP, InetSocketAddress.createUnresolved(it.host, it.port)))
+            .map(it ->
+                new Proxy(Proxy.Type.HTTP, InetSocketAddress.createUnresolved(it.host, it.port)))
             .orElse(Proxy.NO_PROXY));
   }
 

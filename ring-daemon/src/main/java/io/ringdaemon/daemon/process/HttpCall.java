@@ -89,20 +89,19 @@ public final class HttpCall {
         response
             .copy()
             .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS) // the body too, if it never ends
-            .handle(
-                (got, thrown) -> {
-                  if (thrown == null) {
-                    return new Ended(
-                        got.statusCode() / 100 == 2 ? "" : route + "status " + got.statusCode(),
-                        false,
-                        got.headers().firstValue("Retry-After").orElse(""),
-                        got.body());
-                  }
-                  Throwable cause = thrown.getCause() == null ? thrown : thrown.getCause();
-                  return new Ended(
-                      route + describe(cause, limit), cause instanceof TimeoutException, "", "");
-                });
-    var unused = outcome.whenComplete((ended, cancelled) -> response.cancel(true));
+            .handle((got, thrown) -> {
+              if (thrown == null) {
+                return new Ended(
+                    got.statusCode() / 100 == 2 ? "" : route + "status " + got.statusCode(),
+                    false,
+                    got.headers().firstValue("Retry-After").orElse(""),
+                    got.body());
+              }
+              Throwable cause = thrown.getCause() == null ? thrown : thrown.getCause();
+              return new Ended(
+                  route + describe(cause, limit), cause instanceof TimeoutException, "", "");
+            });
+    var _ = outcome.whenComplete((ended, cancelled) -> response.cancel(true));
     return outcome;
   }
 
@@ -110,10 +109,9 @@ public final class HttpCall {
   private static HttpResponse.BodySubscriber<String> startOfBody() {
     ByteArrayOutputStream kept = new ByteArrayOutputStream();
     return HttpResponse.BodySubscribers.mapping(
-        HttpResponse.BodySubscribers.ofByteArrayConsumer(
-            part ->
-                part.ifPresent(
-                    bytes -> kept.write(bytes, 0, Math.min(bytes.length, MAX_BODY - kept.size())))),
+        HttpResponse.BodySubscribers.ofByteArrayConsumer(part ->
+            part.ifPresent(
+                bytes -> kept.write(bytes, 0, Math.min(bytes.length, MAX_BODY - kept.size())))),
         ended -> kept.toString(StandardCharsets.UTF_8));
   }
 

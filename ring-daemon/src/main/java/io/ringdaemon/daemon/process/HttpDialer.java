@@ -60,18 +60,17 @@ public final class HttpDialer {
   public <T> CompletableFuture<HttpResponse<T>> send(
       HttpUrl url, HttpRequest.Builder request, Duration limit, BodyHandler<T> body) {
     var result = new CompletableFuture<HttpResponse<T>>();
-    var unused =
+    var _ =
         CompletableFuture.supplyAsync(() -> HostDialer.addresses(url.host()), THREADS)
             .thenCompose(
                 addresses -> new Call<>(url, request, body, result).start(addresses, limit))
-            .whenComplete(
-                (response, failure) -> {
-                  if (failure == null) {
-                    result.complete(response);
-                  } else {
-                    result.completeExceptionally(Failures.unwrapped(failure));
-                  }
-                });
+            .whenComplete((response, failure) -> {
+              if (failure == null) {
+                result.complete(response);
+              } else {
+                result.completeExceptionally(Failures.unwrapped(failure));
+              }
+            });
     return result;
   }
 
@@ -169,13 +168,12 @@ public final class HttpDialer {
         return new CompletableFuture<>();
       }
       CompletableFuture<HttpResponse<T>> sent = sendAsync(settings, next.build(), body);
-      var unused =
-          result.whenComplete(
-              (response, failure) -> {
-                if (failure != null) {
-                  sent.cancel(true);
-                }
-              });
+      var _ =
+          result.whenComplete((response, failure) -> {
+            if (failure != null) {
+              sent.cancel(true);
+            }
+          });
       return sent;
     }
   }

@@ -158,7 +158,7 @@ final class Membership {
   }
 
   private void remove(String name) {
-    var unused = folder.map(it -> it.resolve(name).toFile().delete());
+    var _ = folder.map(it -> it.resolve(name).toFile().delete());
   }
 
   /** Removes the notes, and makes no more. */

@@ -61,14 +61,13 @@ final class Download {
   private static void parseWithin(Duration left, InputStream content, Parser parser)
       throws IOException {
     var parsed = new CompletableFuture<String>();
-    var unused =
+    var _ =
         parsed
             .orTimeout(left.toNanos(), TimeUnit.NANOSECONDS)
-            .exceptionally(
-                _ -> {
-                  closeQuietly(content);
-                  return "";
-                });
+            .exceptionally(_ -> {
+              closeQuietly(content);
+              return "";
+            });
     try (content) {
       parser.parse(content);
     } catch (IOException | RuntimeException failure) {

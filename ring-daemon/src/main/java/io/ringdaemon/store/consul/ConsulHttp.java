@@ -197,7 +197,7 @@ final class ConsulHttp implements AutoCloseable {
       String method, String path, BodyPublisher body, Duration limit) {
     String target = Objects.requireNonNull(host.get());
     if (target.contains("_")) {
-      var unused = CompletableFuture.runAsync(() -> moveOn(target));
+      var _ = CompletableFuture.runAsync(() -> moveOn(target));
       return CompletableFuture.failedFuture(
           ConsulFailure.of(config, new UnresolvedAddressException(), limit));
     }
@@ -216,20 +216,19 @@ final class ConsulHttp implements AutoCloseable {
             .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
             .handle((response, failure) -> read(path, response, failure, limit))
             .thenCompose(Function.identity());
-    var unused =
-        answer.whenComplete(
-            (done, failure) -> {
-              pending.remove(id);
-              if (failure != null) {
-                sent.cancel(true);
-              }
-              // A proxy that needs the name may answer 404 at an address, but without an index.
-              if (failure == null
-                  ? !done.found() && done.index() == 0
-                  : !(failure instanceof CancellationException)) {
-                var unusedLookup = CompletableFuture.runAsync(() -> moveOn(target));
-              }
-            });
+    var _ =
+        answer.whenComplete((done, failure) -> {
+          pending.remove(id);
+          if (failure != null) {
+            sent.cancel(true);
+          }
+          // A proxy that needs the name may answer 404 at an address, but without an index.
+          if (failure == null
+              ? !done.found() && done.index() == 0
+              : !(failure instanceof CancellationException)) {
+            var unusedLookup = CompletableFuture.runAsync(() -> moveOn(target));
+          }
+        });
     return answer;
   }
 

@@ -159,12 +159,11 @@ public final class Cluster implements AutoCloseable {
             List<String> active = new ArrayList<>();
             node.json("/api/v1/rings/default?loaded=true")
                 .path("instances")
-                .forEach(
-                    one -> {
-                      if (one.path("state").asString("").equals("ACTIVE")) {
-                        active.add(one.path("id").asString(""));
-                      }
-                    });
+                .forEach(one -> {
+                  if (one.path("state").asString("").equals("ACTIVE")) {
+                    active.add(one.path("id").asString(""));
+                  }
+                });
             if (!active.equals(ids)) {
               last.set(null);
               return false;
@@ -239,7 +238,8 @@ public final class Cluster implements AutoCloseable {
    */
   public DaemonProcess lastingLeader(Duration limit) {
     if (System.getProperty("excluded.it.tags", "").contains("alone")) {
-      throw new IllegalStateException("This test needs a machine without stalls: tag it \"alone\".");
+      throw new IllegalStateException(
+          "This test needs a machine without stalls: tag it \"alone\".");
     }
     Callable<String> leadingOwner =
         () -> {

@@ -40,7 +40,8 @@ class HostAuthoritiesTest {
     KeyStore store = HostAuthorities.read(root);
     List<String> names = new ArrayList<>();
     for (String alias : Collections.list(store.aliases())) {
-      names.add(((X509Certificate) store.getCertificate(alias)).getSubjectX500Principal().getName());
+      names.add(
+          ((X509Certificate) store.getCertificate(alias)).getSubjectX500Principal().getName());
     }
     return names;
   }

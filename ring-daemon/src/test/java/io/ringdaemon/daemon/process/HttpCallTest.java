@@ -48,9 +48,8 @@ class HttpCallTest {
                     new UnresolvedAddressException(),
                     new NoRouteToHostException("No route to host"),
                     new ConnectException("Connection refused"))
-                .map(
-                    cause ->
-                        HttpCall.describe(new ConnectException().initCause(cause), Duration.ZERO)))
+                .map(cause ->
+                    HttpCall.describe(new ConnectException().initCause(cause), Duration.ZERO)))
         .containsExactly("no such host", "no route to host", "connection refused");
   }
 }
