@@ -41,9 +41,8 @@ jobs:
     runs-on: ${{ matrix.runner }}
     container:
       image: debian:12 # the oldest supported system, because the bundled runtime and the image take its libraries
-      options: --privileged # the image's archive of classes is made in a mount namespace
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends binutils ca-certificates git
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v7
         with: {fetch-depth: 0}
       - uses: ./.github/actions/toolchain
@@ -67,7 +66,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |
-          cp ../ubuntu-24.04-arm/*-linux-* .
-          grep -e -linux- ../ubuntu-24.04-arm/SHA256SUMS >>SHA256SUMS
+          cp ../ubuntu-24.04-arm/{*-linux-*,*_arm64.deb} .
+          grep -e -linux- -e _arm64.deb ../ubuntu-24.04-arm/SHA256SUMS >>SHA256SUMS
           sha256sum -c SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file RELEASE-NOTES.txt ./*

@@ -7,6 +7,8 @@ scratch=
 network=ring-daemon-test-$$
 namespaces=()
 architecture=$(dpkg --print-architecture)
+# shellcheck disable=SC2034 # for tests that use the library, which Debian's Python is too old for
+python=$(python3 -c 'import sys; print(sys.executable)')
 readarray -t hierarchies < <(findmnt -n -o TARGET -t cgroup2 && findmnt -n -o TARGET -t cgroup -O name=systemd)
 
 await() {
