@@ -15,7 +15,7 @@ final class ReleasedPythonClientTest {
   private static final Pattern DEFINITION =
       Pattern.compile(
           "^(?:class (?<class>\\w+)"
-              + "|(?<property> +@property\\n)?(?<indent> *)def (?<function>\\w+)\\((?<parameters>.*?)\\)(?: -> [^\\n]+)?:$"
+              + "|(?<property> +@property\\n)?(?<indent> *)def (?<function>\\w+)(?:\\[.*?])?\\((?<parameters>.*?)\\)(?: -> [^\\n]+)?:$"
               + "|(?<constant>[A-Z]+) = "
               + "|(?: {4}(?=\\w+: )| +self\\.(?=\\w+(?:: [^\\n]*)? = ))(?<field>\\w+))",
           Pattern.MULTILINE | Pattern.DOTALL);
