@@ -42,6 +42,10 @@ final class Kill {
   /** {@code name} is {@code TERM}, {@code USR1} or the like, or {@link #PROBE}. */
   Kill(String name) {
     number = number(name);
+    link();
+  }
+
+  private static void link() {
     if (!linked) {
       // The first call links more code, so it must not be one that is in a hurry.
       var _ = Libc.kill(ProcessHandle.current().pid(), 0);
