@@ -189,7 +189,7 @@ start() {
   # Warnings of the JVM itself would go to standard output. An archive that doesn't fit the user's options only slows the start down.
   # Without memory a daemon can't be relied on: it exits with code 3, and a supervisor restarts it.
   flags="-Xlog:disable -Xlog:all=error,cds*=off,aot*=off:stderr -Xms16m -Xmx128m -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData $native_access"
-  ring_daemon_options=${JAVA_OPTS:-} collector=-XX:+UseSerialGC suffix=-commands.jsa
+  ring_daemon_options=${JAVA_OPTS:-} suffix=-commands.jsa
   case ${1:-} in
     run | attach)
       add_daemon_flags
@@ -204,15 +204,15 @@ start() {
       prepare_for_command
       flags="$flags -XX:TieredStopAtLevel=1 $resting -Xms8m -Xmn4m"
       ;;
-    pool) flags="$flags -XX:TieredStopAtLevel=1" collector=-XX:+UseG1GC ;; # a list is often long, so compiling pays
-    *) flags="$flags $briefly" collector=-XX:+UseG1GC ;; # G1 maps the objects of the archive, which other collectors copy
+    pool) flags="$flags -XX:TieredStopAtLevel=1" ;; # a list is often long, so compiling pays
+    *) flags="$flags $briefly" ;;
   esac
   case ${1:-} in
     leader | owners | status | rings | members) class_path=$command_path ;;
   esac
   case "$ring_daemon_options ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
     *-XX:+Use*GC*) ;;
-    *) flags="$flags $collector" ;;
+    *) flags="$flags -XX:+UseSerialGC" ;;
   esac
   archive=${archive:+$archive$suffix}
   if [ -s "$archive" ]; then

@@ -127,14 +127,14 @@ class LauncherTest {
 
   @ParameterizedTest
   @CsvSource({
-    "run, a.jsa, Serial, ./ring-core.jar:./netty.jar",
-    "migrate, a.jsa, Serial, ./ring-core.jar:./netty.jar",
-    "job, a-commands.jsa, Serial, ./ring-core.jar:./netty.jar",
-    "forget, a-commands.jsa, G1, ./ring-core.jar:./netty.jar",
-    "leader, a-commands.jsa, G1, ./ring-core.jar"
+    "run, a.jsa, ./ring-core.jar:./netty.jar",
+    "migrate, a.jsa, ./ring-core.jar:./netty.jar",
+    "job, a-commands.jsa, ./ring-core.jar:./netty.jar",
+    "forget, a-commands.jsa, ./ring-core.jar:./netty.jar",
+    "leader, a-commands.jsa, ./ring-core.jar"
   })
-  void eachCommandGetsItsArchiveCollectorAndJars(
-      String command, String archive, String collector, String jars) throws IOException {
+  void eachCommandGetsItsArchiveAndJars(
+      String command, String archive, String jars) throws IOException {
     for (String file :
         List.of("a.jsa", "a-commands.jsa", "grpc-api.jar", "netty.jar", "ring-core.jar")) {
       Files.writeString(home.resolve(file), "any");
@@ -143,7 +143,7 @@ class LauncherTest {
 
     assertThat(home.resolve("flags"))
         .content()
-        .contains("File=" + archive + " ", "Use" + collector + "GC")
+        .contains("File=" + archive + " ", "UseSerialGC")
         .contains("etcd.jars=./grpc-api.jar -cp " + jars + " ");
   }
 
@@ -177,7 +177,7 @@ class LauncherTest {
 
   @Test
   void aCollectorOfTheUserIsTheOnlyOne() {
-    run("archive=; start leader >flags", Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseSerialGC"));
+    run("archive=; start leader >flags", Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC"));
 
     assertThat(home.resolve("flags")).content().contains("Main leader").doesNotContain("GC");
   }
