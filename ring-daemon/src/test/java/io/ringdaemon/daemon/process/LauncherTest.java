@@ -133,8 +133,8 @@ class LauncherTest {
     "forget, a-commands.jsa, ./ring-core.jar:./netty.jar",
     "leader, a-commands.jsa, ./ring-core.jar"
   })
-  void eachCommandGetsItsArchiveAndJars(
-      String command, String archive, String jars) throws IOException {
+  void eachCommandGetsItsArchiveAndJars(String command, String archive, String jars)
+      throws IOException {
     for (String file :
         List.of("a.jsa", "a-commands.jsa", "grpc-api.jar", "netty.jar", "ring-core.jar")) {
       Files.writeString(home.resolve(file), "any");
