@@ -89,7 +89,7 @@ final class VersionsIT {
   private DaemonProcess daemon;
 
   static Stream<String> supported() {
-    return Stream.of("3.4.0", SpringBootVersion.getVersion());
+    return Stream.of("3.4.4", SpringBootVersion.getVersion());
   }
 
   @BeforeAll
@@ -291,13 +291,13 @@ final class VersionsIT {
 
   /** Before 2.7, Spring Boot doesn't find the auto-configuration. */
   @ParameterizedTest
-  @ValueSource(strings = {"3.3.13", "2.6.15"})
+  @ValueSource(strings = {"3.4.3", "2.6.15"})
   void anOlderVersionIsRefusedByName(String boot) throws Exception {
     Service service = start(boot, false);
 
     service.awaitEnd();
 
     assertThat(service.output())
-        .containsSubsequence("APPLICATION FAILED TO START", "3.4 or later", boot, "Upgrade");
+        .containsSubsequence("APPLICATION FAILED TO START", "3.4.4 or later", boot, "Upgrade");
   }
 }
