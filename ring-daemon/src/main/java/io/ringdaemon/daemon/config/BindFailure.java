@@ -75,6 +75,12 @@ record BindFailure(JsonPointer option, String problem) {
     if (type == null) {
       return "another value";
     }
+    if (type == ZoneAwareness.class) {
+      return "true, false or auto";
+    }
+    if (type == VotersOption.class) {
+      return "a list or auto";
+    }
     if (type.isEnum()) {
       return "one of " + Described.anyOf(constants(type));
     }

@@ -13,6 +13,7 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -26,7 +27,10 @@ public final class ConfigEdit {
     this.before = before;
   }
 
-  /** Fails with a {@link ConfigException} if the file has no list at this path. */
+  /**
+   * Fails with a {@link ConfigException} if the file has neither a list nor {@code auto} at this
+   * path.
+   */
   public static ConfigEdit setList(Path file, List<String> path, List<String> values)
       throws IOException {
     ConfigEdit edit = new ConfigEdit(file.toRealPath(), UnicodeText.of(Files.readAllBytes(file)));
@@ -45,10 +49,11 @@ public final class ConfigEdit {
       pointer = pointer.appendProperty(key);
     }
     ObjectNode expected = YamlSource.read(name, text).options();
-    if (!(expected.at(pointer) instanceof ArrayNode list)) {
+    JsonNode old = expected.at(pointer);
+    if (!old.isArray() && !(old.isString() && ConfigMapper.isAuto(old.stringValue()))) {
       throw new ConfigException(name + " has no list " + String.join(".", path));
     }
-    list.removeAll();
+    ArrayNode list = ((ObjectNode) expected.at(pointer.head())).putArray(path.getLast());
     values.forEach(list::add);
     String edited = replace(text, pointer, list.toString().replace("\",\"", "\", \""));
     if (!YamlSource.read(name, edited).options().equals(expected)) {
@@ -65,6 +70,9 @@ public final class ConfigEdit {
       int colon = text.indexOf(':', index(text, in.currentLocation()));
       in.nextToken();
       int start = index(text, in.currentTokenLocation());
+      if (in.currentToken().isScalarValue()) {
+        return text.substring(0, start) + list + text.substring(index(text, in.currentLocation()));
+      }
       int end = start;
       while (in.nextToken() != null && !in.hasToken(JsonToken.END_ARRAY)) {
         end = index(text, in.currentLocation());

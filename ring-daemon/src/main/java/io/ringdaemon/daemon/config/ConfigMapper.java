@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.ringdaemon.time.GoDuration;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
@@ -29,9 +30,11 @@ import tools.jackson.dataformat.yaml.YAMLWriteFeature;
  * type of an option decides what a scalar means, in quotes or not.
  */
 final class ConfigMapper {
+  private static final String AUTO = "auto";
+
   static final YAMLMapper YAML =
       YAMLMapper.builder()
-          .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+          .propertyNamingStrategy(new OptionNames())
           .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
           .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
@@ -51,6 +54,10 @@ final class ConfigMapper {
                   .addDeserializer(Duration.class, new DurationReader())
                   .addSerializer(new SecretWriter())
                   .addDeserializer(Secret.class, new SecretReader())
+                  .addSerializer(new VotersWriter())
+                  .addDeserializer(VotersOption.class, new VotersReader())
+                  .addSerializer(new ZoneAwarenessWriter())
+                  .addDeserializer(ZoneAwareness.class, new ZoneAwarenessReader())
                   .addDeserializer(String.class, new TextReader())
                   .addDeserializer(int.class, new WholeNumberReader(int.class))
                   .addDeserializer(Integer.class, new WholeNumberReader(Integer.class))
@@ -67,6 +74,21 @@ final class ConfigMapper {
   /** {@code settings} with every option. */
   static ObjectNode tree(Object settings) {
     return (ObjectNode) YAML.<JsonNode>valueToTree(settings);
+  }
+
+  /**
+   * Snake case, without the suffix "Option". A component has that suffix if a method with the plain
+   * name interprets it. Renaming it by an annotation would move it to the end of its section.
+   */
+  private static final class OptionNames extends PropertyNamingStrategies.SnakeCaseStrategy {
+    private static final long serialVersionUID = 1;
+    private static final String SUFFIX = "Option";
+
+    @Override
+    public String translate(String name) {
+      return super.translate(
+          name.endsWith(SUFFIX) ? name.substring(0, name.length() - SUFFIX.length()) : name);
+    }
   }
 
   private static final class DurationWriter extends StdSerializer<Duration> {
@@ -118,6 +140,74 @@ final class ConfigMapper {
           ? new Secret(text(in))
           : (Secret) context.handleUnexpectedToken(getValueType(context), in);
     }
+  }
+
+  private static final class VotersWriter extends StdSerializer<VotersOption> {
+    VotersWriter() {
+      super(VotersOption.class);
+    }
+
+    @Override
+    public void serialize(VotersOption value, JsonGenerator out, SerializationContext context) {
+      context.writeValue(out, value.isAuto() ? AUTO : value.addresses());
+    }
+  }
+
+  private static final class VotersReader extends StdDeserializer<VotersOption> {
+    VotersReader() {
+      super(VotersOption.class);
+    }
+
+    @Override
+    public VotersOption deserialize(JsonParser in, DeserializationContext context) {
+      if (in.hasToken(JsonToken.VALUE_STRING) && isAuto(in.getString())) {
+        return VotersOption.AUTO;
+      }
+      if (!in.isExpectedStartArrayToken()) {
+        return (VotersOption) context.handleUnexpectedToken(getValueType(context), in);
+      }
+      return VotersOption.of(
+          context.<List<String>>readValue(
+              in, context.getTypeFactory().constructCollectionType(List.class, String.class)));
+    }
+  }
+
+  private static final class ZoneAwarenessWriter extends StdSerializer<ZoneAwareness> {
+    ZoneAwarenessWriter() {
+      super(ZoneAwareness.class);
+    }
+
+    @Override
+    public void serialize(ZoneAwareness value, JsonGenerator out, SerializationContext context) {
+      if (value == ZoneAwareness.AUTO) {
+        out.writeString(AUTO);
+      } else {
+        out.writeBoolean(value == ZoneAwareness.ON);
+      }
+    }
+  }
+
+  private static final class ZoneAwarenessReader extends StdDeserializer<ZoneAwareness> {
+    ZoneAwarenessReader() {
+      super(ZoneAwareness.class);
+    }
+
+    @Override
+    public ZoneAwareness deserialize(JsonParser in, DeserializationContext context) {
+      String text = in.currentToken().isScalarValue() ? text(in) : "";
+      if (isAuto(text)) {
+        return ZoneAwareness.AUTO;
+      }
+      return bool(text)
+          .map(on -> on ? ZoneAwareness.ON : ZoneAwareness.OFF)
+          .orElseGet(
+              () -> (ZoneAwareness) context.handleUnexpectedToken(getValueType(context), in));
+    }
+  }
+
+  /** Whether {@code text} is the value that stands for an option that is left out. */
+  static boolean isAuto(String text) {
+    return StrayCharacters.strip(text).strip().equalsIgnoreCase(AUTO);
   }
 
   private static final class TextReader extends StdDeserializer<String> {

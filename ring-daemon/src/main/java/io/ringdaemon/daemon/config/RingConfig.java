@@ -36,7 +36,7 @@ public record RingConfig(
     boolean healthFromMesh,
     boolean jobsAsEntries,
     int replicationFactor,
-    boolean zoneAwarenessEnabled,
+    ZoneAwareness zoneAwarenessEnabledOption,
     String instanceId,
     String instanceAddr,
     int instancePort,
@@ -121,6 +121,16 @@ public record RingConfig(
     return replicationFactor == 0 ? RingOptions.DEFAULT_REPLICATION_FACTOR : replicationFactor;
   }
 
+  /** False if the option is left out. */
+  public boolean zoneAwarenessEnabled() {
+    return zoneAwarenessEnabledOption == ZoneAwareness.ON;
+  }
+
+  /** Whether {@code zone_awareness_enabled} is left out or {@code auto}. */
+  public boolean leavesOutZoneAwareness() {
+    return zoneAwarenessEnabledOption == ZoneAwareness.AUTO;
+  }
+
   /** The id under which this node registers. */
   public String instanceIdOr(String nodeName) {
     return instanceId.isEmpty() ? nodeName : instanceId;
@@ -142,8 +152,7 @@ public record RingConfig(
    *
    * @param takeOverDelay how long after a leader fell silent another may claim
    * @param minVisible fewest instances, its own among them, a node must see to lead; 0: any
-   * @param voters {@code HOST} or {@code HOST:PORT} of the nodes of which most must confirm the
-   *     leader; empty: nobody votes
+   * @param votersOption see {@link #voters} and {@link #leavesOutVoters}
    * @param patience factor on the times of a vote, for hosts that stall
    * @param onLeaderStart done in order when this node's instance begins to lead
    * @param onLeaderStop done in order when it ceases to
@@ -153,7 +162,7 @@ public record RingConfig(
       Policy policy,
       Duration takeOverDelay,
       int minVisible,
-      List<String> voters,
+      VotersOption votersOption,
       int patience,
       List<HookConfig> onLeaderStart,
       List<HookConfig> onLeaderStop) {
@@ -163,10 +172,11 @@ public record RingConfig(
     public LeaderElection {
       InvalidSetting.unlessWithin("take_over_delay", takeOverDelay, "0s", "1h");
       InvalidSetting.unlessWithin("min_visible", minVisible, 0, 10_000);
-      voters =
-          voters.stream()
+      List<String> voters =
+          votersOption.addresses().stream()
               .map(voter -> HostPort.address(HostPort.host(voter)).toLowerCase(Locale.ROOT))
               .toList();
+      votersOption = new VotersOption(votersOption.isAuto(), voters);
       for (String voter : voters) {
         InvalidSetting.unless(
             HostPort.isHost(voter) || HostPort.parse(voter).filter(it -> it.port() > 0).isPresent(),
@@ -205,6 +215,19 @@ public record RingConfig(
           "on_leader_stop",
           onLeaderStop.size(),
           "at most " + MAX_HOOKS);
+    }
+
+    /**
+     * {@code HOST} or {@code HOST:PORT} of the nodes of which most must confirm the leader. Empty
+     * if the option is left out.
+     */
+    public List<String> voters() {
+      return votersOption.addresses();
+    }
+
+    /** Whether {@code voters} is left out or {@code auto}. An empty list isn't left out. */
+    public boolean leavesOutVoters() {
+      return votersOption.isAuto();
     }
   }
 

@@ -335,8 +335,8 @@ rings:
     # How many instances own each key, 0 to 100. 0: a new host takes the number of the other daemons and keeps it, and otherwise 3.
     replication_factor: 0
 
-    # Choose the owners of a key from different zones.
-    zone_awareness_enabled: false
+    # Choose the owners of a key from different zones: true or false. auto: false.
+    zone_awareness_enabled: auto
 
     # The instance's name in the ring, at most 255 characters. Empty: node_name.
     instance_id: ""
@@ -387,8 +387,8 @@ rings:
 
       # Gossip addresses of three or five nodes, as HOST or HOST:PORT; the same list on all nodes. A majority must confirm the
       # leader, so there are never two. Without a port: that of this node. A reload passes an edit of the list to
-      # the leader, but doesn't turn voters on or off. See docs/voters.md.
-      voters: []
+      # the leader, but doesn't turn voters on or off. auto and []: no voters. See docs/voters.md.
+      voters: auto
 
       # For how many seconds a host may stall without costing the leader its lead, 1 to 5. Needs voters. After a crash, the next
       # leader takes twice this time. It can be changed host by host. See docs/voters-reference.md.

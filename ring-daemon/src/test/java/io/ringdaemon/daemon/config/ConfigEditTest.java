@@ -22,6 +22,8 @@ class ConfigEditTest {
       strings = {
         "# 😀 voters: [c]\nvoters: [c]\na:\n  voters: <[p, 'q']> # kept\n  b: 1\n",
         "a:\n  voters: <[]>\n",
+        "a:\n  voters: <auto> # kept\n  b: [1]\n",
+        "a: {voters: <'auto'>, b: [1]}",
         "a: {voters: <[p,\n  q ]>, b: [1]}",
         "a:\r\n  voters: <\r\n    - p\r\n    - \"q\">\r\n  # kept\r\n  b: 1\r\n",
         "a:\n  \"voters\": <\n  - p # first\n  - q>",

@@ -70,7 +70,7 @@ class HooksTest {
             usual.policy(),
             usual.takeOverDelay(),
             usual.minVisible(),
-            List.of(),
+            usual.votersOption(),
             1,
             onStart,
             onStop);
