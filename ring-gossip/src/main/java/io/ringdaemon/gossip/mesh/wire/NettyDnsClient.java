@@ -9,7 +9,6 @@ import io.netty.handler.codec.dns.DefaultDnsRecordDecoder;
 import io.netty.handler.codec.dns.DnsRawRecord;
 import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
-import io.netty.resolver.HostsFileEntriesResolver;
 import io.netty.resolver.ResolvedAddressTypes;
 import io.netty.resolver.dns.DnsErrorCauseException;
 import io.netty.resolver.dns.DnsNameResolver;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,25 +49,23 @@ final class NettyDnsClient implements DnsClient {
 
   private final EventLoop loop;
   private final List<InetSocketAddress> servers;
-  private final HostsFileEntriesResolver hosts;
-  private final Duration timeout;
+  private final Consumer<DnsNameResolverBuilder> settings;
   private @Nullable DnsNameResolver resolver; // guarded by this; made when first needed
   private boolean closed; // guarded by this
 
   NettyDnsClient(EventLoop loop) {
-    this(loop, servers(System.getProperty(SERVERS, "")), HostsFileEntriesResolver.DEFAULT, TIMEOUT);
+    this(loop, servers(System.getProperty(SERVERS, "")), builder -> {});
   }
 
-  /** If {@code servers} is empty, those of the system are used. */
+  /**
+   * If {@code servers} is empty, those of the system are used. {@code settings} replace the
+   * system's.
+   */
   NettyDnsClient(
-      EventLoop loop,
-      List<InetSocketAddress> servers,
-      HostsFileEntriesResolver hosts,
-      Duration timeout) {
+      EventLoop loop, List<InetSocketAddress> servers, Consumer<DnsNameResolverBuilder> settings) {
     this.loop = loop;
     this.servers = servers;
-    this.hosts = hosts;
-    this.timeout = timeout;
+    this.settings = settings;
   }
 
   @Override
@@ -77,9 +75,22 @@ final class NettyDnsClient implements DnsClient {
 
   @Override
   public CompletionStage<List<Target>> services(String name) {
-    return ask(
-        dns -> dns.resolveAll(new DefaultDnsQuestion(name, DnsRecordType.SRV)),
-        NettyDnsClient::targets);
+    return ask(dns -> dns.resolveAll(new ServiceQuestion(name)), NettyDnsClient::targets);
+  }
+
+  /** Netty's own question appends a dot to the name, and so turns the search domains off. */
+  private static final class ServiceQuestion extends DefaultDnsQuestion {
+    private final String written;
+
+    ServiceQuestion(String written) {
+      super(written, DnsRecordType.SRV);
+      this.written = written;
+    }
+
+    @Override
+    public String name() {
+      return written;
+    }
   }
 
   /** Stops; lookups fail from now on. */
@@ -125,14 +136,14 @@ final class NettyDnsClient implements DnsClient {
               .socketChannelType(NioSocketChannel.class)
               .datagramChannelStrategy(DnsNameResolverChannelStrategy.ChannelPerResolution)
               .resolvedAddressTypes(ResolvedAddressTypes.IPV4_PREFERRED)
-              .hostsFileEntriesResolver(hosts)
-              .queryTimeoutMillis(timeout.toMillis())
+              .queryTimeoutMillis(TIMEOUT.toMillis())
               .resolveCache(NoopDnsCache.INSTANCE)
               .cnameCache(NoopDnsCnameCache.INSTANCE)
               .authoritativeDnsServerCache(NoopAuthoritativeDnsServerCache.INSTANCE);
       if (!servers.isEmpty()) {
         builder.nameServerProvider(new SequentialDnsServerAddressStreamProvider(servers));
       }
+      settings.accept(builder);
       resolver = builder.build();
     }
     return resolver;

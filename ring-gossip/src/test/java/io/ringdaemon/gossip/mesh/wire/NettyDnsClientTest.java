@@ -46,6 +46,19 @@ class NettyDnsClientTest {
   }
 
   @Test
+  void servicesObeyTheSearchDomains() {
+    server.services("_ring._tcp.svc.test", List.of("short.ring.test:1"));
+    server.services("_ring._tcp.gossip.svc.test", List.of("long.ring.test:2"));
+    assertThat(join(dns.services("_ring._tcp")))
+        .extracting(DnsClient.Target::port)
+        .containsExactly(1);
+    assertThat(join(dns.services("_ring._tcp.gossip")))
+        .extracting(DnsClient.Target::port)
+        .containsExactly(2);
+    refuses(dns.services("_ring._tcp.gossip."), "no such name");
+  }
+
+  @Test
   void oneFamilyIsEnough() {
     server.addresses(NAME, "2001:db8::1");
     assertThat(texts(dns.addresses(NAME))).containsExactly("2001:db8::1");
@@ -119,8 +132,13 @@ class NettyDnsClientTest {
     return new NettyDnsClient(
         group.next(),
         List.of(server.address),
-        (host, types) -> host.equals("hosts.test") ? NetUtil.LOCALHOST4 : null,
-        timeout);
+        builder ->
+            builder
+                .hostsFileEntriesResolver(
+                    (host, types) -> host.equals("hosts.test") ? NetUtil.LOCALHOST4 : null)
+                .searchDomains(List.of("other.test", "svc.test"))
+                .ndots(2)
+                .queryTimeoutMillis(timeout.toMillis()));
   }
 
   private static List<String> texts(CompletionStage<List<InetAddress>> answer) {
