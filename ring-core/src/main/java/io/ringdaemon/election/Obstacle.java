@@ -44,6 +44,11 @@ public record Obstacle(Kind kind, String text) {
     Kind(String remedy) {
       this.remedy = remedy;
     }
+
+    /** See {@link Obstacle#remedy}. */
+    public String remedy() {
+      return remedy;
+    }
   }
 
   /** Whether it persists until somebody repairs this node. */

@@ -96,6 +96,18 @@ final class AdoptedSettings {
     }
   }
 
+  /** For a setting that earlier releases didn't save: their tokens keep the default. */
+  void addUnlessUpgraded(Setting setting, boolean written) {
+    if (lifecycler != null) {
+      lifecycler.onSavedData(saved -> {
+        if (!saved.tokens().isEmpty()) {
+          values.putIfAbsent(setting.name, setting.fallback);
+        }
+      });
+    }
+    add(setting, written);
+  }
+
   private void begin(Setting setting, boolean written) {
     String saved = values.getOrDefault(setting.name, hasOlderTokens ? setting.fallback : OPEN);
     if (written) {

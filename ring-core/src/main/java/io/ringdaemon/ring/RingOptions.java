@@ -92,6 +92,11 @@ public record RingOptions(
         name, replicationFactor, zoneAware, heartbeatTimeout, learnsTimeouts, hash, spread);
   }
 
+  public RingOptions withZoneAwareness(boolean enabled) {
+    return new RingOptions(
+        name, replicationFactor, enabled, heartbeatTimeout, learnsTimeouts, keyHash, spread);
+  }
+
   public RingOptions withReplicationFactor(int replicas) {
     return new RingOptions(
         name, replicas, zoneAware, heartbeatTimeout, learnsTimeouts, keyHash, spread);

@@ -25,6 +25,11 @@ public record StampedList(VoterList voters, Stamp stamp) {
         .build();
   }
 
+  /** With the addresses in any case, for a node that may have no list. */
+  StampedVoters toOffer() {
+    return toProto(stamp).toBuilder().addAllAddresses(voters.addresses()).build();
+  }
+
   static Stamp stampOf(StampedVoters proto) {
     return new Stamp(proto.getEpoch(), proto.getStep());
   }
@@ -34,10 +39,13 @@ public record StampedList(VoterList voters, Stamp stamp) {
    * ignored, because no leader could ever replace it.
    */
   static Optional<StampedList> newer(StampedVoters proto, Stamp known, Instant now) {
+    return stampOf(proto).isAfter(known) ? in(proto, now) : Optional.empty();
+  }
+
+  /** The list in a message, unless its addresses are left out or it is dated far ahead. */
+  static Optional<StampedList> in(StampedVoters proto, Instant now) {
     Stamp stamp = stampOf(proto);
-    if (!stamp.isAfter(known)
-        || proto.getAddressesCount() == 0
-        || stamp.epoch() > DateLimit.seconds(now)) {
+    if (proto.getAddressesCount() == 0 || stamp.epoch() > DateLimit.seconds(now)) {
       return Optional.empty();
     }
     if (stamp.step() < 0) {

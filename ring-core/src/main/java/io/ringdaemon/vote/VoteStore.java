@@ -47,7 +47,12 @@ public interface VoteStore {
       return new Saved(epoch, holder, list.voters(), grant, list.stamp(), configured);
     }
 
-    Saved withConfigured(VoterList configured) {
+    /** The patience that the grant was made with. */
+    public int patience() {
+      return Math.clamp(grant.dividedBy(STANDARD_GRANT), 1, VoteTiming.MAX_PATIENCE);
+    }
+
+    public Saved withConfigured(VoterList configured) {
       return new Saved(epoch, holder, voters, grant, stamp, configured);
     }
   }

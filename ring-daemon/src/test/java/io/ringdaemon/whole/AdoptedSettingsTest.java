@@ -3,6 +3,7 @@ package io.ringdaemon.whole;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.assembly.Insides;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** A host that leaves out {@code key_hash} and {@code replication_factor}. */
+/** A host that leaves out settings such as {@code key_hash}. */
 @Tag("slow")
 class AdoptedSettingsTest {
   private static final String PARTITIONS = "partition_rings.orders.ring=default";
@@ -126,6 +127,22 @@ class AdoptedSettingsTest {
     start(two);
 
     assertThat(settings(two)).isEqualTo(DEFAULT);
+  }
+
+  @Test
+  void onlyANewHostTakesZoneAwareness() throws IOException {
+    Path folder = Files.createDirectories(two.disk.files().getPath("/var/lib/ring-daemon"));
+    Files.writeString(
+        folder.resolve("default.tokens.json"),
+        "{\"tokens\":[1,2,3],\"settings\":{\"replication_factor\":\"3\"}}");
+    one.configure("rings.default.zone_awareness_enabled=true");
+    start(one, three);
+    start(two);
+
+    assertThat(cluster.hosts)
+        .extracting(it -> Insides.ring(it.daemon().orElseThrow(), "default").orElseThrow())
+        .extracting(it -> it.member().ring().options().zoneAware())
+        .containsExactly(true, false, true);
   }
 
   @Test

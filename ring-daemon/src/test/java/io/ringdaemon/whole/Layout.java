@@ -22,6 +22,8 @@ public record Layout(String name, int hosts, int voters, int patience) {
 
   /** The defaults, with the features that the workload uses, and a webhook for problems. */
   String yaml(int number) {
+    String election =
+        voters == 0 ? "" : "voters: %s, patience: %d".formatted(ips(voters), patience);
     return """
     node_name: host-%d
     data_dir: /var/lib/ring-daemon
@@ -30,11 +32,11 @@ public record Layout(String name, int hosts, int voters, int patience) {
     locks: {enabled: true}
     rings:
       default:
-        leader_election: {voters: %s, patience: %d}
+        leader_election: {%s}
     on_problem:
       - webhook: http://192.0.2.99/chat
     """
-        .formatted(number, ip(number), hosts == 1 ? List.of() : ips(hosts), ips(voters), patience);
+        .formatted(number, ip(number), hosts == 1 ? List.of() : ips(hosts), election);
   }
 
   private static List<String> ips(int count) {

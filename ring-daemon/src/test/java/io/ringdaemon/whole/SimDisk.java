@@ -97,9 +97,14 @@ public final class SimDisk {
 
   public void losePower() {
     cancelFault();
+    copyFrom(this);
+  }
+
+  /** Replaces its files by those that a power loss would leave on that disk now. */
+  void copyFrom(SimDisk source) {
     Mount next = new Mount();
     try {
-      mount.copySurvivors(mount.root, next.root, next);
+      source.mount.copySurvivors(source.mount.root, next.root, next);
     } catch (IOException never) {
       throw new UncheckedIOException(never);
     }

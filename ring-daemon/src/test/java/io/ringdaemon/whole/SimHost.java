@@ -45,7 +45,10 @@ public final class SimHost {
   /** Unless it is zero, the work on each item of the pool fails here after this time. */
   Duration failsItemsAfter = Duration.ZERO;
 
-  private final int number;
+  /** Its configuration file, from the next start or reload on. */
+  String file;
+
+  private String address;
   private List<String> settings;
   private Duration clockError = Duration.ZERO;
   private SimMachine process;
@@ -53,14 +56,16 @@ public final class SimHost {
 
   SimHost(WholeCluster cluster, int number, List<String> settings) {
     this.cluster = cluster;
-    this.number = number;
+    this.file = cluster.layout.yaml(number);
+    this.address = Layout.ip(number) + ":7946";
     this.name = "host-" + number;
     this.settings = settings;
     this.disk = new SimDisk(() -> cluster.time.now().plus(clockError), cluster.chance.split());
   }
 
+  /** For gossip, as of the last start. */
   String address() {
-    return Layout.ip(number) + ":7946";
+    return address;
   }
 
   /** From the next start or reload on, these replace the earlier options of {@code --set}. */
@@ -70,8 +75,8 @@ public final class SimHost {
 
   DaemonConfig config() {
     try (FileSystem etc = Jimfs.newFileSystem(Configuration.unix())) {
-      Path file = Files.writeString(etc.getPath("/ring-daemon.yaml"), cluster.layout.yaml(number));
-      return new ConfigSources(Optional.of(file), false, settings, ShorthandFlags.NONE)
+      Path path = Files.writeString(etc.getPath("/ring-daemon.yaml"), file);
+      return new ConfigSources(Optional.of(path), false, settings, ShorthandFlags.NONE)
           .resolve(Map.of());
     } catch (IOException never) {
       throw new UncheckedIOException(never);
@@ -86,6 +91,7 @@ public final class SimHost {
   void start(DaemonConfig config, boolean bootstrap) {
     assertThat(runs()).as("%s still runs", name).isFalse();
     cluster.tell(name + " starts");
+    address = config.memberlist().bindAddr() + ":" + config.memberlist().bindPort();
     process = new SimMachine(cluster, this, config, bootstrap);
     process.loop.skew(clockError);
   }

@@ -192,6 +192,7 @@ public record DaemonConfig(
         memberlist.advertisePort(),
         memberlist.followAdvertisedName(),
         memberlist.joinMembers(),
+        withoutSeeds(),
         rings.values().stream().anyMatch(ring -> !ring.leaderElection().voters().isEmpty()),
         memberlist.clusterLabel(),
         Stream.concat(
@@ -205,6 +206,20 @@ public record DaemonConfig(
         memberlist.rejoinInterval(),
         memberlist.pingInterval(),
         memberlist.security());
+  }
+
+  private MeshConfig.WithoutSeeds withoutSeeds() {
+    if (memberlist.joinThroughStore()) {
+      return MeshConfig.WithoutSeeds.ASKS_STORE;
+    }
+    return waitsForCluster() ? MeshConfig.WithoutSeeds.WAITS : MeshConfig.WithoutSeeds.BEGINS;
+  }
+
+  /** Whether {@code memberlist.wait_for_cluster} has an effect until the host has had a peer. */
+  public boolean waitsForCluster() {
+    return memberlist.waitForCluster()
+        && !memberlist.looksForPeers()
+        && stores().stream().noneMatch(KvStoreConfig::usesEtcdOrConsul);
   }
 
   /** The settings of a discovered ring or partition ring of this name. */

@@ -31,6 +31,7 @@ import java.util.Optional;
  * @param joinMembers {@code HOST:PORT}, {@code dns+NAME:PORT}, {@code dnssrv+NAME[:PORT]} or {@code
  *     dnssrvnoa+NAME[:PORT]}
  * @param joinThroughStore gossip with the daemons whose addresses are in the stores of the rings
+ * @param waitForCluster don't begin a cluster, although there are no seeds, saved peers or stores
  */
 public record MemberlistConfig(
     Engine engine,
@@ -43,6 +44,7 @@ public record MemberlistConfig(
     boolean allowInsecure,
     List<String> joinMembers,
     boolean joinThroughStore,
+    boolean waitForCluster,
     String clusterLabel,
     Duration rejoinInterval,
     Duration pingInterval,

@@ -22,6 +22,8 @@ public final class PeersFile implements PeerMemory {
 
   private static final String FORMER = "former "; // the same
   private static final String SEEDS = "seeds "; // then the seeds, separated by spaces
+  private static final String OWN_IDENTITY = "self "; // then a decimal number
+  private static final String IDENTITY = "identity "; // then the address, a space, and the number
 
   private final DataDir dir;
   private final Path file;
@@ -47,7 +49,8 @@ public final class PeersFile implements PeerMemory {
           after(SEEDS, lines)
               .findFirst()
               .map(seeds -> seeds.isEmpty() ? List.of() : List.of(seeds.split(" ", -1))),
-          names(FORMER, lines));
+          names(FORMER, lines),
+          identities(lines));
     } catch (IOException unreadable) {
       throw new UncheckedIOException(DataDir.text(unreadable), unreadable);
     }
@@ -83,6 +86,13 @@ public final class PeersFile implements PeerMemory {
     return names;
   }
 
+  private static Identities identities(List<String> lines) {
+    Map<String, Long> peers = new LinkedHashMap<>();
+    names(IDENTITY, lines).forEach((address, number) -> peers.put(address, Long.parseLong(number)));
+    return new Identities(
+        after(OWN_IDENTITY, lines).map(Long::parseLong).findFirst().orElse(0L), peers);
+  }
+
   /**
    * Records that this node belongs to the cluster with this label, although it has met no other
    * node of it. Returns false if that is recorded already.
@@ -92,9 +102,7 @@ public final class PeersFile implements PeerMemory {
     if (saved.cluster().equals(Optional.of(label))) {
       return false;
     }
-    save(
-        new Saved(
-            Optional.of(label), saved.addresses(), saved.names(), saved.seeds(), saved.former()));
+    save(saved.withCluster(label));
     return true;
   }
 
@@ -110,11 +118,17 @@ public final class PeersFile implements PeerMemory {
         saved.former().entrySet().stream()
             .map(peer -> FORMER + peer.getKey() + " " + peer.getValue())
             .sorted();
+    Stream<String> own =
+        Stream.of(saved.identities().own()).filter(it -> it != 0).map(it -> OWN_IDENTITY + it);
+    Stream<String> identities =
+        saved.identities().peers().entrySet().stream()
+            .map(peer -> IDENTITY + peer.getKey() + " " + peer.getValue())
+            .sorted();
     try {
       dir.writeNow(
           file,
           withChecksum(
-              Stream.of(cluster, saved.addresses().stream(), names, seeds, former)
+              Stream.of(cluster, saved.addresses().stream(), names, seeds, former, own, identities)
                   .flatMap(lines -> lines)
                   .collect(Collectors.joining("\n", "", "\n"))));
     } catch (IOException unwritable) {

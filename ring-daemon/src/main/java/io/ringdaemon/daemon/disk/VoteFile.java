@@ -17,8 +17,12 @@ import java.util.regex.Pattern;
 /**
  * A node's last grant and its list of voters, as one line of words (docs/dev/formats.md, "Votes").
  * A grant that is longer than the standard one comes first.
+ *
+ * @param marksKept whether to save that the voters stay until the configuration says {@code voters:
+ *     []}. In a file without that mark, a list that was removed from the configuration is off
  */
-public record VoteFile(DataDir dir, String name) implements VoteStore {
+public record VoteFile(DataDir dir, String name, boolean marksKept) implements VoteStore {
+  private static final String KEPT = " kept";
   private static final String CHECKSUM = " crc32c=";
 
   /** The last group has the words that follow the known ones. */
@@ -33,6 +37,11 @@ public record VoteFile(DataDir dir, String name) implements VoteStore {
     return dir.trouble().isEmpty()
         ? dir.read(dir.resolve(name)).thenApply(this::parse)
         : CompletableFuture.failedFuture(new IOException(dir.trouble()));
+  }
+
+  /** Whether the file was saved with {@link #marksKept}. */
+  public CompletionStage<Boolean> isKept() {
+    return dir.read(dir.resolve(name)).thenApply(text -> text.orElse("").contains(KEPT + CHECKSUM));
   }
 
   static boolean isOfOlderRelease(String text) {
@@ -83,7 +92,7 @@ public record VoteFile(DataDir dir, String name) implements VoteStore {
     return dir.write(dir.resolve(name), () -> line(saved));
   }
 
-  private static String line(Saved saved) {
+  private String line(Saved saved) {
     StringBuilder line = new StringBuilder();
     if (!saved.grant().equals(STANDARD_GRANT)) {
       line.append("grant=").append(saved.grant().toMillis()).append("ms ");
@@ -94,6 +103,6 @@ public record VoteFile(DataDir dir, String name) implements VoteStore {
       line.append(" stamp=").append(saved.stamp());
       line.append(" configured=").append(String.join(",", saved.configured().addresses()));
     }
-    return withChecksum(line.toString());
+    return withChecksum(line + (marksKept ? KEPT : ""));
   }
 }

@@ -12,6 +12,7 @@ import io.ringdaemon.vote.FirstVoters;
 import io.ringdaemon.vote.StampedList;
 import io.ringdaemon.vote.Vote;
 import io.ringdaemon.vote.VoteStore;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -38,12 +39,12 @@ sealed interface RingMode {
     }
     RingConfig.LeaderElection election = options.leaderElection();
     if (!election.voters().isEmpty()) {
-      return new Voted(node, store, election, Optional.empty());
+      return new Voted(node, store, election.voters(), Optional.empty(), election.patience());
     }
     boolean mayGetVoters = !found && election.enabled();
     Optional<StampedList> promised = lastVote.flatMap(FirstVoters::promisedIn);
     return mayGetVoters && promised.isPresent()
-        ? new Voted(node, store, election, promised)
+        ? new Voted(node, store, List.of(), promised, lastVote.orElseThrow().patience())
         : new Unvoted(node, store, mayGetVoters, lastVote);
   }
 
@@ -84,7 +85,7 @@ sealed interface RingMode {
     @Override
     public Optional<FirstVoters> awaitVoters(RingMember member, Runnable onPromised) {
       return mayGetVoters
-          ? Optional.of(Voters.awaitFirst(node, store, member::ring, lastVote, onPromised))
+          ? Optional.of(Voters.awaitFirst(node, store, member, lastVote, onPromised))
           : Optional.empty();
     }
   }
@@ -98,13 +99,12 @@ sealed interface RingMode {
     private Voted(
         NodeContext node,
         RingStore store,
-        RingConfig.LeaderElection election,
-        Optional<StampedList> promised) {
+        List<String> configured,
+        Optional<StampedList> promised,
+        int patience) {
       this.tables = store.tables();
       this.contact = new VoteContact(node, store.ring());
-      this.vote =
-          Voters.start(
-              node, store, election.voters(), promised, election.patience(), contact::observe);
+      this.vote = Voters.start(node, store, configured, promised, patience, contact::observe);
       if (node.config().server().readyNeedsVoter()) {
         contact.watch(vote);
       }

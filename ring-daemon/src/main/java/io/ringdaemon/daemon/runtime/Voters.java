@@ -3,21 +3,24 @@ package io.ringdaemon.daemon.runtime;
 import io.ringdaemon.client.internal.HostDialer;
 import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.daemon.config.HostPort;
+import io.ringdaemon.daemon.config.RingConfig;
 import io.ringdaemon.daemon.disk.VoteFile;
 import io.ringdaemon.daemon.node.Gossip;
 import io.ringdaemon.daemon.node.NodeContext;
+import io.ringdaemon.election.Leadership;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.wire.Address;
+import io.ringdaemon.member.RingMember;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
-import io.ringdaemon.ring.Ring;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.World;
 import io.ringdaemon.vote.FirstVoters;
 import io.ringdaemon.vote.StampedList;
 import io.ringdaemon.vote.Vote;
 import io.ringdaemon.vote.VoteStore;
+import io.ringdaemon.vote.VoterAdoption;
 import io.ringdaemon.vote.VoterList;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -73,29 +75,72 @@ public final class Voters {
 
   /** What this node has saved about a ring's voters; empty if that can't be read. Blocks. */
   public static Optional<VoteStore.Saved> saved(NodeContext node, String ring) {
-    return node.threads()
-        .await(file(node, ring).load().exceptionally(unreadable -> Optional.empty()));
+    VoteFile file = file(node, ring);
+    Optional<VoteStore.Saved> saved =
+        node.threads().await(file.load().exceptionally(unreadable -> Optional.empty()));
+    if (saved.isEmpty() || !node.threads().await(file.isKept())) {
+      return saved;
+    }
+    if (!isTurnedOff(node, ring)) {
+      return Optional.of(saved.get().withConfigured(VoterList.EMPTY));
+    }
+    // Saved, so that the voters stay off if the empty list is removed later.
+    VoteStore.Saved off = saved.get().withConfigured(saved.get().voters());
+    node.threads().await(file.save(off).exceptionally(untilTheNextStart -> null));
+    return Optional.of(off);
+  }
+
+  /** Whether the configuration says {@code voters: []}. */
+  private static boolean isTurnedOff(NodeContext node, String ring) {
+    return Optional.ofNullable(node.config().rings().get(ring))
+        .map(RingConfig::leaderElection)
+        .filter(it -> it.voters().isEmpty() && !it.leavesOutVoters())
+        .isPresent();
   }
 
   private static VoteFile file(NodeContext node, String ring) {
-    return new VoteFile(node.dataDir(), ring + ".vote");
+    return new VoteFile(node.dataDir(), ring + ".vote", !isTurnedOff(node, ring));
+  }
+
+  /** Keeps the member from leading while it waits for the voters of other hosts. */
+  private static VoterAdoption adoptionBy(RingMember member, World world) {
+    VoterAdoption adoption = new VoterAdoption();
+    member
+        .election()
+        .ifPresent(election -> {
+          Runnable check =
+              () -> {
+                Optional<String> leader =
+                    election
+                        .decider()
+                        .leaderAt(world.nanoTime())
+                        .map(Leadership.Leader::instanceId);
+                election.abstain(adoption.onChange(member.ring(), leader));
+              };
+          member.listen(check);
+          member.listenToEntries(check);
+        });
+    return adoption;
   }
 
   /** Starts to wait for a ring's first voters. On the loop. */
   static FirstVoters awaitFirst(
       NodeContext node,
       RingStore store,
-      Supplier<Ring> ring,
+      RingMember member,
       Optional<VoteStore.Saved> saved,
       Runnable promised) {
     Gossip gossip = node.gossip().orElseThrow();
     var context =
         new FirstVoters.Context(
             store.world(),
-            ring,
+            member::ring,
             new Voters(node, gossip.mesh())::nodeAt,
             gossip.store().courier(),
             file(node, store.ring()),
+            isTurnedOff(node, store.ring())
+                ? Optional.empty()
+                : Optional.of(adoptionBy(member, store.world())),
             promised);
     return new FirstVoters(store.key(), context, saved);
   }

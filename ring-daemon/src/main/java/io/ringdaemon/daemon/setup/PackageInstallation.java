@@ -49,7 +49,7 @@ final class PackageInstallation implements Installation {
   public boolean isDefault(String text) throws IOException {
     // That of an earlier package has fewer lines.
     return Files.readAllLines(DEFAULT)
-        .containsAll(text.lines().filter(line -> !line.startsWith("#")).toList());
+        .containsAll(text.lines().filter(line -> !line.strip().startsWith("#")).toList());
   }
 
   @Override

@@ -108,6 +108,10 @@ memberlist:
   # store needs this option for registrations, pools and elections. The daemon then listens on bind_port. See docs/peers.md.
   join_through_store: false
 
+  # Don't lead, and grant no work, until this host is in a cluster. It has no effect once there are seeds, saved peers, or a ring
+  # in etcd or Consul. The package's file sets it, so that a new host waits for "ring-daemon init". See docs/peers.md.
+  wait_for_cluster: false
+
   # Name of the cluster, at most 255 characters. Nodes with different labels don't talk to each other, which keeps clusters in
   # one network apart. See docs/security.md. Can be reloaded.
   cluster_label: ring-daemon
@@ -335,7 +339,8 @@ rings:
     # How many instances own each key, 0 to 100. 0: a new host takes the number of the other daemons and keeps it, and otherwise 3.
     replication_factor: 0
 
-    # Choose the owners of a key from different zones: true or false. auto: false.
+    # Choose the owners of a key from different zones: true or false. auto: a new host takes the value of the other hosts, and
+    # otherwise false.
     zone_awareness_enabled: auto
 
     # The instance's name in the ring, at most 255 characters. Empty: node_name.
@@ -387,7 +392,8 @@ rings:
 
       # Gossip addresses of three or five nodes, as HOST or HOST:PORT; the same list on all nodes. A majority must confirm the
       # leader, so there are never two. Without a port: that of this node. A reload passes an edit of the list to
-      # the leader, but doesn't turn voters on or off. auto and []: no voters. See docs/voters.md.
+      # the leader, but doesn't turn voters on or off. auto: the voters that this host has saved, or those of the other hosts;
+      # otherwise none. []: no voters. See docs/voters.md.
       voters: auto
 
       # For how many seconds a host may stall without costing the leader its lead, 1 to 5. Needs voters. After a crash, the next

@@ -134,7 +134,7 @@ class DamagedFilesTest {
   private Optional<?> read(String name) {
     return switch (name) {
       case "r.vote" ->
-          new VoteFile(dir, name)
+          new VoteFile(dir, name, true)
               .load()
               .exceptionally(damaged -> Optional.empty())
               .toCompletableFuture()

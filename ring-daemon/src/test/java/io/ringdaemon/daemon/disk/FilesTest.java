@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.daemon.local.NettyLoop;
+import io.ringdaemon.gossip.mesh.peers.PeerMemory;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory.Saved;
 import io.ringdaemon.lifecycle.SavedInstance;
 import io.ringdaemon.metrics.Metrics;
@@ -218,7 +219,8 @@ class FilesTest {
                 List.of(),
                 Map.of(),
                 Optional.of(seeds),
-                Map.of("10.0.0.1:1", "old node"));
+                Map.of("10.0.0.1:1", "old node"),
+                new PeerMemory.Identities(-5, Map.of("10.0.0.2:1", 7L)));
         peers.save(saved);
         assertThat(peers.load()).isEqualTo(saved);
       }

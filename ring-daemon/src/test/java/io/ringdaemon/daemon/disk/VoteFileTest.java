@@ -30,7 +30,7 @@ class VoteFileTest {
   @Test
   void keepsItsFormat() throws IOException {
     try (DataDir dir = DataDir.open(folder, loop)) {
-      VoteFile file = new VoteFile(dir, "r.vote");
+      VoteFile file = new VoteFile(dir, "r.vote", false);
       assertThat(file.load().toCompletableFuture().join()).isEmpty();
       for (NodeLife holder : List.of(NodeLife.UNKNOWN, new NodeLife("a", 5))) {
         var saved = new VoteStore.Saved(7, holder, new VoterList(List.of("b:1", "[::1]:2")));
@@ -49,7 +49,7 @@ class VoteFileTest {
   @Test
   void theStampAndTheConfiguredListFollowTheVoters() throws IOException {
     try (DataDir dir = DataDir.open(folder, loop)) {
-      VoteFile file = new VoteFile(dir, "r.vote");
+      VoteFile file = new VoteFile(dir, "r.vote", false);
       var voters = new VoterList(List.of("b:1"));
       for (VoterList configured : List.of(VoterList.EMPTY, new VoterList(List.of("a:1", "c:1")))) {
         var saved =
@@ -72,7 +72,7 @@ class VoteFileTest {
   @Test
   void aLongerGrantComesFirst() throws IOException {
     try (DataDir dir = DataDir.open(folder, loop)) {
-      VoteFile file = new VoteFile(dir, "r.vote");
+      VoteFile file = new VoteFile(dir, "r.vote", false);
       var saved =
           new VoteStore.Saved(
               7, new NodeLife("a", 5), new VoterList(List.of("b:1")), Duration.ofSeconds(8));
@@ -87,7 +87,8 @@ class VoteFileTest {
   @Test
   void needsALockedDirectory() throws IOException {
     try (DataDir dir = DataDir.open(Files.createFile(folder.resolve("file")), loop)) {
-      assertThatThrownBy(() -> new VoteFile(dir, "r.vote").load().toCompletableFuture().join())
+      assertThatThrownBy(
+              () -> new VoteFile(dir, "r.vote", false).load().toCompletableFuture().join())
           .hasMessageContaining("can't be used");
     }
   }

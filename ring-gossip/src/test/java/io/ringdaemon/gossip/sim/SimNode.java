@@ -246,6 +246,7 @@ public final class SimNode {
               this::nodeAt,
               store.courier(),
               disk.voteStore(loop),
+              Optional.empty(),
               () -> promised = true);
       firstVoters = new FirstVoters(RING.name(), context, disk.vote());
     }

@@ -82,6 +82,11 @@ final class FormerPeers {
   PeerMemory.Saved toSave(PeerMemory.Saved current) {
     return undecided.orElseGet(() ->
         new PeerMemory.Saved(
-            current.cluster(), current.addresses(), current.names(), Optional.of(seeds), names));
+            current.cluster(),
+            current.addresses(),
+            current.names(),
+            Optional.of(seeds),
+            names,
+            current.identities()));
   }
 }

@@ -21,6 +21,7 @@ import java.util.List;
  * @param advertisePort port that peers connect to; 0 for the bound port
  * @param followsName the address is outdated when {@code advertiseHost} resolves to another one
  * @param seeds addresses of other nodes ({@link Seed}); names are resolved again for each attempt
+ * @param withoutSeeds what this node does if it has no seeds, and has never had a peer
  * @param hasVoters the cluster has voters, so no node can begin it alone
  * @param clusterLabel only nodes with the same label connect to each other; may be empty
  * @param zone may be empty
@@ -39,6 +40,7 @@ public record MeshConfig(
     int advertisePort,
     boolean followsName,
     List<String> seeds,
+    WithoutSeeds withoutSeeds,
     boolean hasVoters,
     String clusterLabel,
     String zone,
@@ -53,6 +55,16 @@ public record MeshConfig(
    * @param anyLabel accept nodes with any label, while the label is being changed
    */
   public record Security(boolean anyLabel, Protection protection) {}
+
+  /** How a node without seeds gets its cluster. */
+  public enum WithoutSeeds {
+    /** It begins one, unless a cluster calls it first. */
+    BEGINS,
+    /** It waits until it meets a peer. */
+    WAITS,
+    /** It finds its peers in etcd or Consul. */
+    ASKS_STORE
+  }
 
   private static final int MAX_NAME = 128;
   private static final int MAX_TEXT = 255;

@@ -49,7 +49,8 @@ public interface MeshEngine {
 
   /**
    * Completes on the loop with whether the node at an address has this name, without introducing
-   * this node. An empty name stands for a peer that an earlier version saved.
+   * this node. An empty name stands for a peer that an earlier version saved. An engine with
+   * {@linkplain HostIdentities identities} also takes any other saved peer.
    */
   CompletionStage<Boolean> hasName(String address, String name, Duration timeout);
 
@@ -101,7 +102,4 @@ public interface MeshEngine {
   default boolean missesCalls() {
     return unreachable().isPresent();
   }
-
-  /** Connects to an address, so that a node there that can't call has a way to this one. */
-  default void offerConnection(String address) {}
 }

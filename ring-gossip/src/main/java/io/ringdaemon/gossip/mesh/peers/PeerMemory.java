@@ -24,7 +24,8 @@ public interface PeerMemory {
       List<String> addresses,
       Map<String, String> names,
       Optional<List<String>> seeds,
-      Map<String, String> former) {
+      Map<String, String> former,
+      Identities identities) {
     public static final Saved NOTHING = new Saved(Optional.empty(), List.of(), Map.of());
 
     public Saved {
@@ -33,9 +34,31 @@ public interface PeerMemory {
       former = Map.copyOf(former);
     }
 
-    /** Without seeds and former peers. */
+    /** Without seeds, former peers and identities. */
     public Saved(Optional<String> cluster, List<String> addresses, Map<String, String> names) {
-      this(cluster, addresses, names, Optional.empty(), Map.of());
+      this(cluster, addresses, names, Optional.empty(), Map.of(), Identities.NONE);
+    }
+
+    public Saved withCluster(String label) {
+      return new Saved(Optional.of(label), addresses, names, seeds, former, identities);
+    }
+
+    Saved withIdentities(Identities known) {
+      return new Saved(cluster, addresses, names, seeds, former, known);
+    }
+  }
+
+  /**
+   * See {@link HostIdentities}. Earlier versions saved none.
+   *
+   * @param own 0 until this host has met a peer
+   * @param peers by address
+   */
+  record Identities(long own, Map<String, Long> peers) {
+    public static final Identities NONE = new Identities(0, Map.of());
+
+    public Identities {
+      peers = Map.copyOf(peers);
     }
   }
 

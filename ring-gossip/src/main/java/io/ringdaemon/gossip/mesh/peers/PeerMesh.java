@@ -59,6 +59,7 @@ public final class PeerMesh implements Mesh {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CREDENTIALS_INTERVAL = Duration.ofSeconds(10);
   private static final Duration RECOGNITION_TIMEOUT = Duration.ofSeconds(2);
+  private static final String NOT_SET_UP = "nobody has run \"ring-daemon init\" on this host";
   private static final JoinResult NOT_THERE = JoinResult.failed("no node of that name answers");
 
   /** After a longer pause of the loop, peers may have removed this node, and its view is old. */
@@ -93,6 +94,7 @@ public final class PeerMesh implements Mesh {
   private final SavedPeers savedPeers;
   private final ClusterMembership membership;
   private final FormerPeers former;
+  private final HostIdentities identities;
   private final AddressWatch addressWatch;
   private final Map<String, JoinResult> failures = BoundedMap.fifo(LostPeers.MAX); // by address
   private final OlderPeers older = new OlderPeers();
@@ -140,6 +142,7 @@ public final class PeerMesh implements Mesh {
     problems = new Problems(world, config);
     roundTrips = new RoundTrips(world, config.pingInterval());
     former = new FormerPeers(config.seeds());
+    identities = new HostIdentities(world);
     engine =
         protocol.apply(
             new MeshEngine.Context(
@@ -153,17 +156,22 @@ public final class PeerMesh implements Mesh {
             problems,
             new Rejoin.Contacts() {
               @Override
-              public void seed(String address) {
+              public void seed(String address, Runnable reached) {
                 former.onSeed(address);
-                engine.contact(address, Wire.Delivery.IGNORED);
+                invite(address, Wire.Delivery.of(() -> onLoop(reached), loss -> {}));
               }
 
               @Override
               public void peer(String address, String name) {
-                var _ = contact(address, name);
+                var _ = recall(address, name);
+              }
+
+              @Override
+              public boolean isWorthCalling(String address) {
+                return mayConnect(address);
               }
             });
-    joins = new JoinRequests(world, resolver, engine::contact);
+    joins = new JoinRequests(world, resolver, this::invite);
     nameConflicts = new NameConflicts(peers, engine::probe);
     savedPeers = new SavedPeers(world, services, memory);
     membership = new ClusterMembership(config.clusterLabel());
@@ -172,11 +180,23 @@ public final class PeerMesh implements Mesh {
     self = selfAt(config.bindHost() + ":" + config.bindPort());
   }
 
+  /** Contacts whoever has an address that an operator has chosen. */
+  private void invite(String address, Wire.Delivery delivery) {
+    identities.invite(address);
+    engine.contact(address, delivery);
+  }
+
   /**
-   * Contacts the node at an address once, and only if it has this name, because the address may
-   * have gone to a node of another cluster. On the loop.
+   * Contacts a node that has written its address and name into a shared store, once. It may have
+   * lost its disk since this node last met it. On the loop.
    */
   public CompletionStage<JoinResult> contact(String address, String name) {
+    identities.invite(address);
+    return recall(address, name);
+  }
+
+  /** Contacts the node at an address only if it has this name: it may be another cluster's now. */
+  private CompletionStage<JoinResult> recall(String address, String name) {
     if (former.contains(address, name)) {
       return CompletableFuture.completedFuture(
           JoinResult.failed("it belongs to this node's former cluster"));
@@ -236,7 +256,16 @@ public final class PeerMesh implements Mesh {
   public Optional<String> clusterTrouble() {
     return membership
         .trouble(rejoin.hasSeeds(self.address()), problems.excludedBySeed())
-        .or(former::trouble);
+        .or(former::trouble)
+        .or(this::awaitedSetup);
+  }
+
+  private Optional<String> awaitedSetup() {
+    return Optional.of(NOT_SET_UP)
+        .filter(any ->
+            config.withoutSeeds() == MeshConfig.WithoutSeeds.WAITS
+                && !hasHadPeers()
+                && savedNames.isEmpty());
   }
 
   /** The {@link #clusterTrouble} of a node that its seeds refuse. Any thread. */
@@ -549,6 +578,7 @@ public final class PeerMesh implements Mesh {
       listener = meshListener;
       self = selfAt(address.toString());
       former.load(loaded); // before the first call is answered
+      identities.load(loaded.identities());
       engine.introduce(address);
       engine.label(config.clusterLabel(), config.security().anyLabel());
       lastCheck = world.nanoTime();
@@ -592,6 +622,7 @@ public final class PeerMesh implements Mesh {
     seeds.forEach(former::onSeed);
     List<String> sampled = Resolver.sample(seeds, Resolver.SAMPLE, world.chance());
     if (running()) {
+      sampled.forEach(identities::invite);
       engine.start(sampled);
     }
   }
@@ -609,7 +640,7 @@ public final class PeerMesh implements Mesh {
       rejoin.onPause();
     }
     engine.check();
-    rejoin.dueForOffers().stream().filter(this::mayConnect).forEach(engine::offerConnection);
+    rejoin.callAbsent();
     older.check(now).forEach(address -> engine.contact(address, Wire.Delivery.IGNORED));
     if (!hasChanges && ++quietSeconds % 5 != 0) {
       return;
@@ -629,7 +660,12 @@ public final class PeerMesh implements Mesh {
     noteRefusal();
     addressWatch.check(!peers.alone() && !engine.missesCalls(), rejoin.seedAddresses());
     problems.refresh(peers, self.address(), rejoin.interval(), clusterTrouble().isEmpty());
-    savedPeers.save(() -> former.toSave(rejoin.toSave(membership.record())));
+    savedPeers.save(this::toSave);
+  }
+
+  private PeerMemory.Saved toSave() {
+    PeerMemory.Saved saved = former.toSave(rejoin.toSave(membership.record()));
+    return saved.withIdentities(identities.toSave(saved.addresses()));
   }
 
   /** A node of another cluster would report each attempt, or join the two clusters. */
@@ -737,8 +773,41 @@ public final class PeerMesh implements Mesh {
       return !ignored;
     }
 
+    /** See {@link HostIdentities}. */
+    public long identity() {
+      return identities.own();
+    }
+
+    /** See {@link HostIdentities#expectedAt}. */
+    public long expectedAt(String address) {
+      return identities.expectedAt(address);
+    }
+
+    /** See {@link HostIdentities#isSavedPeer}. */
+    public boolean isSavedPeer(Hello peer) {
+      return identities.isSavedPeer(peer.getIdentity());
+    }
+
+    /** Whether a call is for this host, and not for an earlier one at its address. */
+    public boolean isCalledHost(Hello caller) {
+      boolean hasNoCluster =
+          !hasHadPeers()
+              && !rejoin.hasSeeds(self.address())
+              && config.withoutSeeds() != MeshConfig.WithoutSeeds.ASKS_STORE;
+      boolean isCalled = identities.accepts(caller, hasNoCluster);
+      if (!isCalled && logLimiter.allows(caller.getAddress(), world.nanoTime())) {
+        LOG.info(
+            "A call is ignored: it is for an earlier host at this address. peer={}",
+            caller.getAddress());
+      }
+      return isCalled;
+    }
+
     /** A peer that was reached at {@code address} has introduced itself. */
     public void onHello(Hello peer, String address) {
+      if (identities.onIntroduced(peer.getAddress(), peer.getIdentity()) && hasHadPeers()) {
+        savedPeers.changed();
+      }
       hasChanges = true;
       former.onContact(peer.getAddress(), peer.getName());
       peers.onHello(peer);
@@ -811,6 +880,8 @@ public final class PeerMesh implements Mesh {
       membership.met();
       noteRefusal();
       former.onMet();
+      identities.onMet();
+      identities.onIntroduced(member.address(), peers.identityOf(member.id()));
       nameConflicts.onContact(member);
       List<Member> replaced = peers.onContact(member);
       rejoin.onSettled(member.address());

@@ -178,6 +178,11 @@ public final class PeerTable {
     introductions.putIfAbsent(hello.getMemberId(), hello);
   }
 
+  /** See {@link HostIdentities}. */
+  long identityOf(String memberId) {
+    return introductions.getOrDefault(memberId, Hello.getDefaultInstance()).getIdentity();
+  }
+
   /** The introduction of a member that is ALIVE. */
   public Optional<Hello> helloIfAlive(String memberId) {
     return Optional.ofNullable(byMember.get(memberId))

@@ -61,6 +61,12 @@ public final class Problems {
 
   /** The seeds were resolved. */
   public void onResolved(Map<String, Resolver.Resolved> found) {
+    // A seed's last failure may have been at an address that it no longer has.
+    seedOf.forEach((address, seed) -> {
+      if (found.containsKey(seed) && !found.get(seed).addresses().contains(address)) {
+        failures.remove(seed);
+      }
+    });
     seedOf.clear();
     found.forEach((seed, resolved) -> {
       resolved.addresses().forEach(address -> seedOf.put(address, seed));

@@ -23,15 +23,20 @@ import org.jspecify.annotations.Nullable;
  * addresses joined by hand, the lost peers, and those remembered on disk, and its {@linkplain
  * #shareOf share} of the peers that may be cut off. One contact is enough to join two halves of a
  * cluster, because they exchange all their members. It would also join two clusters. So a peer is
- * only contacted if the node at its address still has its name: Kubernetes gives old addresses to
- * other pods.
+ * only contacted if the node at its address still has its name and {@linkplain HostIdentities
+ * identity}: Kubernetes gives old addresses to other pods.
  *
  * <p><b>Time:</b> every rejoin interval ± 10 %; every 5 s while alone, or for six minutes after
- * losing a third of the peers; when alone, the first attempts come after 0.2, 0.4, 0.8 … s.
- * Confined to the loop. <b>Bounds:</b> 256 joined, lost and remembered addresses each.
+ * losing a third of the peers; when alone, the first attempts come after 0.2, 0.4, 0.8 … s. Absent
+ * hosts are also {@linkplain #callAbsent called} every 3 s. Confined to the loop. <b>Bounds:</b>
+ * 256 joined, lost and remembered addresses each.
  */
 final class Rejoin {
   static final Duration SHORT_INTERVAL = Duration.ofSeconds(5);
+
+  /** Well within the default {@code tokens_observe_period}: see {@link #callAbsent}. */
+  private static final Duration CALL_INTERVAL = Duration.ofSeconds(3);
+
   private static final long TRY_OWN_AGAIN = Duration.ofMinutes(1).toNanos();
   private static final long FIRST_MILLIS = 200;
   private static final int CONTACTS_PER_ATTEMPT = 3;
@@ -46,11 +51,14 @@ final class Rejoin {
 
   /** How nodes are contacted. */
   interface Contacts {
-    /** Contacts whoever has an address that the operator gave. */
-    void seed(String address);
+    /** Contacts whoever has an address that the operator gave, and tells if there is one. */
+    void seed(String address, Runnable reached);
 
     /** Contacts the node at an address if it has this name. */
     void peer(String address, String name);
+
+    /** Whether the address may be called more often than once in a rejoin interval. */
+    boolean isWorthCalling(String address);
   }
 
   private final World world;
@@ -67,6 +75,9 @@ final class Rejoin {
    */
   private final Map<String, Long> ownAddresses = new LinkedHashMap<>();
 
+  /** Addresses of seeds that lead to a peer which advertises another one, as behind a proxy. */
+  private final Set<String> aliases = Collections.newSetFromMap(BoundedMap.fifo(MAX_JOINED));
+
   private Map<String, String> remembered = Map.of(); // names by address
   private Map<String, Resolver.Resolved> resolvedSeeds = Map.of();
   private Loop.@Nullable Timer next;
@@ -74,7 +85,7 @@ final class Rejoin {
   private boolean stopped;
   private boolean pausedBefore;
   private long lastPause;
-  private long lastOffers;
+  private long lastCalls; // of absent hosts
   private long lastSweep; // when all addresses were last considered
 
   Rejoin(
@@ -99,7 +110,7 @@ final class Rejoin {
         .forEach(address -> names.put(address, saved.names().getOrDefault(address, "")));
     remembered = names;
     lastSweep = world.nanoTime();
-    lastOffers = lastSweep;
+    lastCalls = lastSweep;
     schedule();
   }
 
@@ -112,6 +123,7 @@ final class Rejoin {
 
   /** A peer disappeared without a goodbye. */
   void lost(Member peer) {
+    aliases.clear();
     lost.lost(peer.address(), peer.peer().name(), peers.reachable(), world.nanoTime());
     if (lost.lostMany(world.nanoTime()) || peers.alone()) {
       schedule();
@@ -123,6 +135,7 @@ final class Rejoin {
    * it is known by its name from now on.
    */
   void onSettled(String address) {
+    aliases.clear();
     lost.remove(address);
     joined.remove(address);
     if (!peers.alone()) {
@@ -204,27 +217,61 @@ final class Rejoin {
   }
 
   /**
-   * In a small cluster, every 5 s: the addresses of absent peers. One that starts behind a firewall
-   * can't call, and would lead alone unless it is called. Must be asked every second.
+   * Contacts the seeds and peers that are absent, so that none leads alone when it returns. A host
+   * can't call by itself if it has no seeds and has lost its disk, or is behind a firewall.
+   *
+   * <p>A large cluster has many addresses of hosts that are gone for good. There only seeds are
+   * called, by a few nodes in each round. Must be called every second.
    */
-  Set<String> dueForOffers() {
+  void callAbsent() {
     long now = world.nanoTime();
-    if (now - lastOffers < SHORT_INTERVAL.minusMillis(500).toNanos()
-        || peers.reachable() >= SMALL_CLUSTER) {
-      return Set.of();
+    if (now - lastCalls < CALL_INTERVAL.minusMillis(500).toNanos()) {
+      return;
     }
-    lastOffers = now;
-    Set<String> absent = new LinkedHashSet<>();
+    lastCalls = now;
+    int others = peers.reachable();
+    if (others >= SMALL_CLUSTER && world.chance().nextInt(others) >= SMALL_CLUSTER) {
+      return;
+    }
+    if (others < SMALL_CLUSTER) {
+      Map<String, String> names = formerNames(now);
+      names.keySet().removeAll(resolvedAddresses());
+      absent(names.keySet())
+          .forEach(address -> contacts.peer(address, names.getOrDefault(address, "")));
+    }
+    boolean lacksSeed =
+        resolvedSeeds.values().stream().anyMatch(seed -> seed.addresses().isEmpty())
+            || !absent(resolvedAddresses()).isEmpty();
+    if (lacksSeed) {
+      resolveSeeds(() -> absent(resolvedAddresses()).forEach(this::contactSeed));
+    }
+  }
+
+  /** The names of the peers that may return, by address. */
+  private Map<String, String> formerNames(long now) {
+    Map<String, String> names = new LinkedHashMap<>();
     peers.snapshot().stream()
         .filter(peer -> peer.since().plus(REBOOT_TIME).isAfter(world.now()))
-        .forEach(peer -> absent.add(peer.address()));
-    absent.addAll(lost.names(now).keySet());
-    absent.addAll(remembered.keySet());
-    resolvedSeeds.values().forEach(seed -> absent.addAll(seed.addresses()));
-    absent.removeAll(peers.reachableAddresses());
-    absent.removeAll(ownAddresses.keySet());
-    return Collections.unmodifiableSet(
-        new LinkedHashSet<>(absent.stream().limit(SMALL_CLUSTER).toList()));
+        .forEach(peer -> names.put(peer.address(), peer.id().name()));
+    lost.names(now).forEach(names::putIfAbsent);
+    remembered.forEach(names::putIfAbsent);
+    return names;
+  }
+
+  private List<String> resolvedAddresses() {
+    return resolvedSeeds.values().stream()
+        .flatMap(seed -> seed.addresses().stream())
+        .distinct()
+        .toList();
+  }
+
+  /** The first few of these addresses that lead to no running peer. */
+  private List<String> absent(Collection<String> addresses) {
+    return addresses.stream()
+        .filter(it -> peers.reachableAt(it).isEmpty() && !aliases.contains(it))
+        .filter(it -> !ownAddresses.containsKey(it) && contacts.isWorthCalling(it))
+        .limit(SMALL_CLUSTER)
+        .toList();
   }
 
   private void schedule() {
@@ -266,25 +313,42 @@ final class Rejoin {
   }
 
   private void resolveAndContact() {
-    Set<String> seeds = new LinkedHashSet<>(config.seeds());
-    seeds.addAll(joined);
-    resolver.resolve(seeds).thenAccept(this::contactSome);
+    resolveSeeds(this::contactSome);
   }
 
-  private void contactSome(Map<String, Resolver.Resolved> found) {
-    if (stopped) {
-      return;
-    }
-    problems.onResolved(found);
-    resolvedSeeds = found;
+  /** A seed's address may have gone to another cluster, so it is looked up before each contact. */
+  private void resolveSeeds(Runnable then) {
+    Set<String> seeds = new LinkedHashSet<>(config.seeds());
+    seeds.addAll(joined);
+    resolver
+        .resolve(seeds)
+        .thenAccept(found -> {
+          if (!stopped) {
+            problems.onResolved(found);
+            resolvedSeeds = found;
+            then.run();
+          }
+        });
+  }
+
+  private void contactSeed(String address) {
+    contacts.seed(
+        address,
+        () -> {
+          if (peers.snapshot().stream().noneMatch(peer -> peer.address().equals(address))) {
+            aliases.add(address);
+          }
+        });
+  }
+
+  private void contactSome() {
     Set<String> skip = new LinkedHashSet<>(peers.reachableAddresses());
     ownAddresses.forEach((address, at) -> {
       if (world.nanoTime() - at < TRY_OWN_AGAIN) {
         skip.add(address);
       }
     });
-    List<String> resolved = new ArrayList<>();
-    found.values().forEach(seed -> resolved.addAll(seed.addresses()));
+    List<String> resolved = new ArrayList<>(resolvedAddresses());
     Map<String, String> names = new LinkedHashMap<>(remembered);
     names.putAll(lost.names(world.nanoTime()));
     names.keySet().removeAll(resolved);
@@ -295,10 +359,9 @@ final class Rejoin {
     shuffle(others, world.chance());
     List<String> seeds =
         resolved.stream()
-            .distinct()
             .limit(others.isEmpty() ? CONTACTS_PER_ATTEMPT : CONTACTS_PER_ATTEMPT - 1)
             .toList();
-    seeds.forEach(contacts::seed);
+    seeds.forEach(this::contactSeed);
     Set<String> chosen = new LinkedHashSet<>(shareOf(mayBeCutOff(others)));
     others.stream().limit(CONTACTS_PER_ATTEMPT - seeds.size()).forEach(chosen::add);
     chosen.forEach(address -> contacts.peer(address, names.getOrDefault(address, "")));

@@ -88,7 +88,8 @@ final class SavedPeers {
           saved.addresses().stream().filter(text -> Address.canonical(text).isPresent()).toList(),
           saved.names(),
           saved.seeds(),
-          saved.former());
+          saved.former(),
+          saved.identities());
     } catch (RuntimeException e) {
       LOG.warn(
           "The saved peers can't be read, so this node goes on without them: {}", e.getMessage());

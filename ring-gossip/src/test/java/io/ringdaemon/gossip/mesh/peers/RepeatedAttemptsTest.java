@@ -119,13 +119,18 @@ class RepeatedAttemptsTest {
     Rejoin.Contacts contacts =
         new Rejoin.Contacts() {
           @Override
-          public void seed(String address) {
+          public void seed(String address, Runnable reached) {
             contacted.add(address);
           }
 
           @Override
           public void peer(String address, String name) {
             contacted.add(address + " " + name);
+          }
+
+          @Override
+          public boolean isWorthCalling(String address) {
+            return true;
           }
         };
     return new Rejoin(node.world(), config, resolver, peers, problems, contacts);

@@ -89,6 +89,7 @@ public final class TestMeshConfig {
         0,
         followsName,
         seeds,
+        MeshConfig.WithoutSeeds.BEGINS,
         false,
         clusterLabel,
         zone,

@@ -68,6 +68,9 @@ public final class Links {
       return false;
     }
 
+    /** The identity of the host that a call to this address is for; 0 stands for any. */
+    long expectedAt(String address);
+
     /** A handshake succeeded. */
     void opened(Link link, Hello peer);
 
@@ -391,7 +394,10 @@ public final class Links {
     }
     link.state = Link.State.GREETING;
     Hello.Builder hello =
-        ours.toBuilder().setRelay(link.relay.orElse("")).setHasHadPeers(events.hasHadPeers());
+        ours.toBuilder()
+            .setRelay(link.relay.orElse(""))
+            .setHasHadPeers(events.hasHadPeers())
+            .setExpected(events.expectedAt(link.address));
     if (link.lane == Link.Lane.TRIAL
         && relayTo(link.address).isPresent()
         && !isReversed(link.address)) {

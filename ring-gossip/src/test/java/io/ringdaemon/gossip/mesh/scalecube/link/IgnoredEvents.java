@@ -8,6 +8,11 @@ import io.ringdaemon.proto.Refusal;
 /** Ignores the events that a test doesn't override. */
 public interface IgnoredEvents extends Links.Events {
   @Override
+  default long expectedAt(String address) {
+    return 0;
+  }
+
+  @Override
   default void opened(Link link, Hello peer) {}
 
   @Override
