@@ -43,9 +43,6 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
 
   private static final Duration MAX_START = Duration.ofSeconds(6);
 
-  /** A host may have no use for pools, so some causes are only shown this long after a refusal. */
-  private static final long SHOWN_FOR = Duration.ofMinutes(1).toNanos();
-
   /** Completes when it has stopped. Any thread. */
   public interface Running {
     CompletionStage<Void> stop();
@@ -88,7 +85,7 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
     this.node = node;
     this.kind = kind;
     this.starter = starter;
-    this.refusedAt = node.world().nanoTime() - SHOWN_FOR;
+    this.refusedAt = node.world().nanoTime() - RingRefusals.SHOWN_FOR;
     this.lone = new LoneGossip(node, rings.values());
     this.chooser =
         new RingChooser<>(
@@ -140,7 +137,8 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
     if (stopped) {
       return;
     }
-    RingChoice.Result choice = chooser.choose();
+    RingChoice.Result choice = chooser.decide();
+    chooser.announce(choice);
     Optional<Refusal> next = refusals.of(choice);
     if (next.filter(Refusal::always).isPresent() && chooser.isInformed() && !next.equals(logged)) {
       logged = next;
@@ -226,7 +224,7 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
   public Optional<Summary> summary() {
     List<Finding> problems = new ArrayList<>();
     refusal
-        .filter(why -> why.always() || node.world().nanoTime() - refusedAt < SHOWN_FOR)
+        .filter(why -> why.always() || node.world().nanoTime() - refusedAt < RingRefusals.SHOWN_FOR)
         .map(refusals::finding)
         .ifPresent(problems::add);
     problems.addAll(leftBehind);

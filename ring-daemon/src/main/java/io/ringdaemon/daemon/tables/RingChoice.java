@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The rule for which ring has a node's pools and elections, or its locks. Rings are named by their
@@ -20,6 +21,9 @@ import java.util.function.Predicate;
  * <p>Until then the configuration decides. While that differs between hosts, two of them could each
  * create the first entry in another ring. So a daemon <i>yields</i> if a member of its ring wants
  * another one, and it grants nothing until all that want another ring have yielded.
+ *
+ * <p>Jobs are found by their names, so they needn't share a ring. Each new job is treated as a
+ * first entry: see {@link #decideForNewJob}.
  *
  * @param preferred the ring that the configuration gives them; it may not be usable
  * @param usable the rings in which this node may keep them, in the order of preference
@@ -55,10 +59,16 @@ record RingChoice(
   /**
    * Another daemon that shares a ring with this node.
    *
+   * @param older whether it runs 0.12.0. That has no claim for jobs, so its claim for pools is read
    * @param ring what its claim is about; may be empty
    * @param memberOf those rings of this node in which it has an instance
    */
-  record Peer(NodeLife node, boolean down, Claim claim, String ring, Set<String> memberOf) {}
+  record Peer(
+      NodeLife node, boolean down, boolean older, Claim claim, String ring, Set<String> memberOf) {
+    private Peer wanting(String wanted) {
+      return new Peer(node, down, older, Claim.WANTS, wanted, memberOf);
+    }
+  }
 
   /** Why a node grants nothing. */
   enum Obstacle {
@@ -76,12 +86,7 @@ record RingChoice(
     Optional<String> own =
         kept.or(() -> saved).or(() -> usable.stream().filter(filled::contains).findFirst());
     String assumed = own.filter(usable::contains).orElse(preferred);
-    // Groups of hosts may have rings and pools of their own, and share yet another ring.
-    List<Peer> related =
-        peers.stream()
-            .filter(it -> it.memberOf.contains(assumed) || it.memberOf.contains(it.ring))
-            .sorted(Comparator.comparing(Peer::node, BY_AGE))
-            .toList();
+    List<Peer> related = related(peers.stream(), assumed);
     List<Peer> running = related.stream().filter(it -> !it.down).toList();
     return first(
             related,
@@ -91,6 +96,41 @@ record RingChoice(
         .or(() -> own)
         .map(ring -> used(ring, related))
         .orElseGet(() -> unused(assumed, running));
+  }
+
+  /**
+   * A daemon that is down still counts if this node can't use the ring that it wants, because the
+   * job may exist there already.
+   */
+  Result decideForNewJob() {
+    return unused(
+        preferred,
+        related(peers.stream().map(this::forJobs), preferred).stream()
+            .filter(it -> !it.down || !usable.contains(it.ring))
+            .toList());
+  }
+
+  /**
+   * A daemon of 0.12.0 never yields, and creates jobs where it would create the first pool. Once
+   * there are pools its claim no longer shows that ring, so its memberships must tell.
+   */
+  private Peer forJobs(Peer peer) {
+    if (!peer.older) {
+      return peer;
+    }
+    return switch (peer.claim) {
+      case WANTS, YIELDS -> peer.wanting(peer.ring);
+      case USES -> peer.wanting(peer.memberOf.contains(preferred) ? preferred : peer.ring);
+      case SILENT, NONE -> peer;
+    };
+  }
+
+  /** Groups of hosts may have rings and pools of their own, and share yet another ring. */
+  private static List<Peer> related(Stream<Peer> peers, String ring) {
+    return peers
+        .filter(it -> it.memberOf.contains(ring) || it.memberOf.contains(it.ring))
+        .sorted(Comparator.comparing(Peer::node, BY_AGE))
+        .toList();
   }
 
   private Result used(String ring, List<Peer> related) {
@@ -104,12 +144,12 @@ record RingChoice(
     return new Result(ring, Claim.USES, Obstacle.NONE, Optional.empty());
   }
 
-  private Result unused(String ring, List<Peer> running) {
+  private Result unused(String ring, List<Peer> counted) {
     if (!usable.contains(ring)) {
       return new Result(ring, Claim.NONE, Obstacle.NONE, Optional.empty());
     }
     List<Peer> others =
-        running.stream()
+        counted.stream()
             .filter(it -> it.claim == Claim.WANTS || it.claim == Claim.YIELDS)
             .filter(it -> !it.ring.equals(ring))
             .toList();

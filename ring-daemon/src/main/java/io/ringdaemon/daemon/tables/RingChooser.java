@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -46,6 +47,7 @@ final class RingChooser<V extends EntryMap<?, V>> {
   private final Map<String, CompletableFuture<?>> remote = new HashMap<>(); // first reads of tables
   private final List<KvStore.Watch> watches = new ArrayList<>();
   private Optional<String> kept = Optional.empty();
+  private Set<String> claimed = Set.of(); // the rings that peers named at the last decision
   private boolean contacted;
 
   /**
@@ -85,10 +87,11 @@ final class RingChooser<V extends EntryMap<?, V>> {
     // A ring that this node can't use any more matters only if something is left in it, and
     // this node could grant it again in another ring.
     this.saved =
-        SavedRing.find(node, kind).stream()
-            .filter(any -> !usable.isEmpty())
-            .filter(it -> usable.contains(keyOf(it.name())) || !it.contents().isEmpty())
-            .toList();
+        (kind.staysTogether() ? SavedRing.find(node, kind) : List.<SavedRing>of())
+            .stream()
+                .filter(any -> !usable.isEmpty())
+                .filter(it -> usable.contains(keyOf(it.name())) || !it.contents().isEmpty())
+                .toList();
   }
 
   /** {@code onEntry} runs after each change of an instance, which may announce another choice. */
@@ -97,7 +100,7 @@ final class RingChooser<V extends EntryMap<?, V>> {
       ring.listen(onChange);
       ring.listenToEntries(onEntry);
       ring.whenLoaded().thenRun(onChange);
-      if (place(key).gossip().isEmpty() && possible.size() > 1) {
+      if (place(key).gossip().isEmpty() && hasChoice() && kind.staysTogether()) {
         kind.storedKeys(key)
             .forEach(table -> watches.add(place(key).store().watch(table, any -> {})));
         remote.put(key, read(key));
@@ -122,10 +125,15 @@ final class RingChooser<V extends EntryMap<?, V>> {
         .thenRun(onChange);
   }
 
-  /** Decides, and announces the result. */
-  RingChoice.Result choose() {
+  /** The result counts only once it is announced. */
+  RingChoice.Result decide() {
     remote.replaceAll((ring, last) -> last.isCompletedExceptionally() ? read(ring) : last);
-    RingChoice.Result choice = facts().decide();
+    RingChoice facts = facts();
+    claimed = facts.peers().stream().map(RingChoice.Peer::ring).collect(Collectors.toSet());
+    return kind.staysTogether() ? facts.decide() : facts.decideForNewJob();
+  }
+
+  void announce(RingChoice.Result choice) {
     boolean informed = isInformed();
     if (choice.claim() == Claim.USES && informed && usable.contains(choice.ring())) {
       kept = Optional.of(choice.ring());
@@ -136,7 +144,6 @@ final class RingChooser<V extends EntryMap<?, V>> {
     for (RingRuntime ring : all.values()) {
       ring.member().lifecycler().ifPresent(it -> it.publish(kind.component(), announced));
     }
-    return choice;
   }
 
   /** Whether this node has heard from its peers, or has loaded all rings that matter. */
@@ -197,7 +204,8 @@ final class RingChooser<V extends EntryMap<?, V>> {
 
   /**
    * Before the first entry is created, this node must be sure that no other ring has one. Returns a
-   * ring of which it can't tell yet.
+   * ring of which it can't tell yet. For jobs only those count in which another daemon may be
+   * creating one, because the others are searched for the job's name.
    */
   Optional<String> unknownRing(String chosen) {
     for (String key : usable) {
@@ -211,7 +219,7 @@ final class RingChooser<V extends EntryMap<?, V>> {
                   || ring.decider()
                       .flatMap(it -> it.leaderAt(node.world().nanoTime()))
                       .isPresent());
-      if (!known && !key.equals(chosen)) {
+      if (!known && !key.equals(chosen) && (kind.staysTogether() || claimed.contains(key))) {
         return Optional.of(key);
       }
     }

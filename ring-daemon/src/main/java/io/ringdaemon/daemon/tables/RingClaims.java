@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.tables;
 
 import io.ringdaemon.daemon.tables.RingChoice.Claim;
 import io.ringdaemon.daemon.tables.RingChoice.Peer;
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Instance;
@@ -17,7 +18,13 @@ import java.util.Map;
  * Writes and reads the claims of {@link RingChoice} as a component of an instance's {@code
  * versions} (docs/dev/formats.md).
  */
-final class RingClaims {
+public final class RingClaims {
+  /** The component of pools and elections: "pool". */
+  public static final long POOLS = 0x706f6f6cL;
+
+  /** The component of new jobs: "jobs". */
+  static final long JOBS = 0x6a6f6273L;
+
   private static final int CLAIM_BITS = 3;
   private static final List<Claim> CLAIMS = List.of(Claim.values());
 
@@ -50,7 +57,9 @@ final class RingClaims {
         }
         Peer peer = peers.get(node.name());
         if (peer == null || peer.node().life() < node.life()) {
-          long value = instance.desc().versions().getOrDefault(component, 0L);
+          boolean older = !ProtocolLevel.RELEASE_0_13.isSupportedBy(instance.desc().protocol());
+          long read = older && component == JOBS ? POOLS : component; // see Peer#older
+          long value = instance.desc().versions().getOrDefault(read, 0L);
           int number = (int) (value & ((1 << CLAIM_BITS) - 1));
           Claim claim = number < CLAIMS.size() ? CLAIMS.get(number) : Claim.NONE;
           long hash = value >>> CLAIM_BITS;
@@ -58,7 +67,7 @@ final class RingClaims {
               claim == Claim.SILENT
                   ? ""
                   : keys.computeIfAbsent(hash, unknown -> "#" + Long.toHexString(unknown));
-          peer = new Peer(node, instance.health().down(), claim, claimed, new HashSet<>());
+          peer = new Peer(node, instance.health().down(), older, claim, claimed, new HashSet<>());
           peers.put(node.name(), peer);
         }
         if (peer.node().equals(node)) {

@@ -1,9 +1,11 @@
 package io.ringdaemon.daemon.tables;
 
 import io.ringdaemon.daemon.tables.RingChoice.Claim;
+import io.ringdaemon.daemon.tables.RingChoice.Peer;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +16,9 @@ import java.util.Optional;
  * @param title what it would grant, such as "locks"
  */
 record RingRefusals(String title, RingChooser<?> chooser) {
+  /** A host may have no use for pools, so some causes are only shown this long after a refusal. */
+  static final long SHOWN_FOR = Duration.ofMinutes(1).toNanos();
+
   /**
    * Why this node grants nothing. {@code always}: whether it is shown without a refusal. Clients
    * aren't told the {@code names} of what is affected, because their accounts may be limited.
@@ -35,9 +40,12 @@ record RingRefusals(String title, RingChooser<?> chooser) {
       case RINGS_DIFFER ->
           Optional.of(
               new Refusal(
-                  "there are none yet, and it would create them in the ring %s, but %s in the ring %s"
+                  "it would create them in the ring %s, but %s in the ring %s"
                       .formatted(ring, host, other),
-                  "Give all hosts the same rings in the same order, and restart those that you changed.",
+                  "Give all hosts the same rings in the same order, and restart those that you changed."
+                      + (choice.cause().filter(Peer::down).isPresent()
+                          ? " If %s is gone for good, forget it.".formatted(host)
+                          : ""),
                   false));
     };
   }

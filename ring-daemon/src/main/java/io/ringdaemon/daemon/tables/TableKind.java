@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Tables that stay together in one ring: those of pools and elections, or that of locks.
+ * Tables that share a choice of their ring: those of pools and elections, of locks, or of jobs.
  *
  * @param title such as "locks"
  * @param component of an instance's {@code versions}, in which its daemon announces the ring
@@ -27,6 +27,11 @@ public record TableKind<V extends EntryMap<?, V>>(
     boolean fenced,
     Function<String, Optional<V>> reader,
     Function<V, List<String>> contents) {
+
+  /** Whether all entries stay in the ring of the first. Jobs don't: each is found by its name. */
+  boolean staysTogether() {
+    return component != RingClaims.JOBS;
+  }
 
   List<Key<V>> keys(String ringKey) {
     return tables.stream().map(table -> new RingValue<>(table, codec).key(ringKey)).toList();

@@ -473,7 +473,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, Supplier<Stri
             throw new HttpProblem(
                 503,
                 "No leader has decided: %s. See \"ring-daemon status\"."
-                    .formatted(Failures.message(failure)));
+                    .formatted(Failures.message(failure).replaceFirst("\\.$", "")));
           }
           return response(request.build(), withClockWarning(request, decided));
         });

@@ -1,6 +1,7 @@
 package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.disk.FileFacts;
 import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.daemon.node.NodeContext;
@@ -8,6 +9,7 @@ import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.daemon.tables.LoneGossip;
+import io.ringdaemon.daemon.tables.RingForNewJobs;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobTable;
@@ -36,13 +38,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Finds the ring of each job. A new job belongs to the first of these rings, and stays in its ring
- * until it is removed. So hosts agree on it while a ring is added to one after the other.
+ * Finds the ring of each job. {@link RingForNewJobs} places a new job, and it stays in that ring
+ * until it is removed.
  *
  * <p><b>Threading:</b> any thread, except for methods that say otherwise.
  *
- * @param rings the ring for new jobs, then those that this node or others may have used before
+ * @param rings the ring that the configuration names for jobs, then the others that may have some
  * @param idle the other rings that can have jobs
+ * @param newJobs empty outside a daemon
  * @param lone empty outside a daemon
  */
 record JobRings(
@@ -50,6 +53,7 @@ record JobRings(
     List<JobRing> rings,
     List<RingRuntime> idle,
     List<LeftJobs> left,
+    Optional<RingForNewJobs> newJobs,
     Optional<LoneGossip> lone,
     boolean refusesNewJobs) {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
@@ -61,12 +65,10 @@ record JobRings(
     List<JobRing> rings = new CopyOnWriteArrayList<>();
     List<RingRuntime> idle = new CopyOnWriteArrayList<>();
     node.config().jobRing().map(all::get).ifPresent(it -> rings.add(JobRing.start(node, it)));
-    List<String> others =
-        all.keySet().stream().filter(it -> !it.equals(rings.getFirst().name())).toList();
+    RingForNewJobs newJobs = RingForNewJobs.start(node, all, possibleRings(all));
     all.forEach((name, ring) -> {
-      boolean displaced = all.containsKey("jobs") && others.indexOf(name) == 0;
-      if (others.contains(name) && JobRing.takesPart(ring.member())) {
-        if (displaced || saved.contains(name)) {
+      if (!name.equals(rings.getFirst().name()) && JobRing.takesPart(ring.member())) {
+        if (saved.contains(name)) {
           rings.add(JobRing.start(node, ring));
         } else {
           idle.add(ring);
@@ -94,11 +96,20 @@ record JobRings(
             rings,
             idle,
             left,
+            Optional.of(newJobs),
             Optional.of(new LoneGossip(node, all.values())),
             node.config().dataDirIsTemporary());
     node.world().loop().execute(() -> idle.forEach(ring -> started.startOnceUsed(node, ring)));
     node.world().loop().execute(() -> started.deleteOnceStored(node));
     return started;
+  }
+
+  private static List<String> possibleRings(Map<String, RingRuntime> all) {
+    return all.values().stream()
+        .filter(it -> JobRing.takesPart(it.member()))
+        .filter(it -> it.store().kvstore().store() != KvStoreConfig.Store.MULTI)
+        .map(it -> it.store().ring())
+        .toList();
   }
 
   /** The rings whose jobs are in the data directory. */
@@ -196,11 +207,14 @@ record JobRings(
             Optional.of(shown(ring).job(name)).filter(it -> !it.getRemoved()).map(ring::view));
   }
 
-  /** A warning for each ring in which jobs were left behind, as after a ring was renamed. */
-  List<Finding> leftJobs() {
+  /** Warnings that new jobs are refused, or that jobs were left behind in a former ring. */
+  List<Finding> problems() {
     Function<String, Job> stored =
         name -> (rings.isEmpty() ? JobTable.EMPTY : shown(ringOf(name, JobRings::shown))).job(name);
-    return left.stream().flatMap(jobs -> jobs.problem(stored).stream()).toList();
+    return Stream.concat(
+            newJobs.flatMap(RingForNewJobs::problem).stream(),
+            left.stream().flatMap(jobs -> jobs.problem(stored).stream()))
+        .toList();
   }
 
   /** Any thread. */
@@ -229,7 +243,32 @@ record JobRings(
       answer.completeExceptionally(HttpProblem.notFound(JobRing.NO_RING));
     } else if (request.getVerb() == JobRequest.Verb.FOLD) {
       fold(members().toList(), request, wait, answer);
-    } else if (needsLatest(request)) {
+    } else {
+      whyNotCreated(request, answer)
+          .ifPresentOrElse(
+              why -> retry(request, wait, answer, POLL, why),
+              () -> submitToItsRing(request, wait, answer));
+    }
+  }
+
+  /** Why the request must wait, if it would create its job. */
+  private Optional<String> whyNotCreated(JobRequest request, CompletableFuture<JobResult> answer) {
+    JobRing ring = ringOf(request.getName(), JobRings::known);
+    if (newJobs.isEmpty() || !ring.refusal().isEmpty() || !creates(request, known(ring))) {
+      return Optional.empty();
+    }
+    // Until this node has met its cluster, it can't know where the others create jobs.
+    return ring.ring().loaded()
+        ? ring.store()
+            .clusterTrouble()
+            .filter(any -> ring.whyOutdated().get().isPresent())
+            .or(() -> newJobs.get().refuse(answer))
+        : Optional.of(notLoaded(ring.ring()));
+  }
+
+  private void submitToItsRing(
+      JobRequest request, Duration wait, CompletableFuture<JobResult> answer) {
+    if (needsLatest(request)) {
       submitWithLatest(request, wait, answer);
     } else {
       submit(request, wait, answer, JobRings::known);
@@ -338,8 +377,11 @@ record JobRings(
   }
 
   private static CompletableFuture<JobTable> unknown(RingMember ring) {
-    return CompletableFuture.failedFuture(
-        new TimeoutException("this node doesn't know the ring " + ring.ring().name() + " yet"));
+    return CompletableFuture.failedFuture(new TimeoutException(notLoaded(ring)));
+  }
+
+  private static String notLoaded(RingMember ring) {
+    return "this node doesn't know the ring " + ring.ring().name() + " yet";
   }
 
   private void submit(

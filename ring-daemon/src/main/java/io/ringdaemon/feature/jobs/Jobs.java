@@ -6,6 +6,7 @@ import io.ringdaemon.daemon.hooks.HookThread;
 import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.tables.Fullness;
+import io.ringdaemon.daemon.tables.RingForNewJobs;
 import io.ringdaemon.daemon.tables.SnapshotSource;
 import io.ringdaemon.daemon.work.GuardWatch;
 import io.ringdaemon.job.JobMember;
@@ -95,7 +96,7 @@ public final class Jobs implements Feature, SnapshotSource {
     List<JobView> jobs = rings.jobs();
     return jobs.isEmpty()
             && refused.problems().isEmpty()
-            && rings.leftJobs().isEmpty()
+            && rings.problems().isEmpty()
             && rings
                 .members()
                 .allMatch(it ->
@@ -109,7 +110,7 @@ public final class Jobs implements Feature, SnapshotSource {
   private Summary summary(List<JobView> jobs) {
     List<Finding> problems = new ArrayList<>();
     problems.addAll(refused.problems());
-    problems.addAll(rings.leftJobs());
+    problems.addAll(rings.problems());
     problems.addAll(JobProblems.ofJobs(jobs));
     rings.rings().forEach(ring -> problems.addAll(JobProblems.ofRing(ring, jobs)));
     errors.failure().map(JobProblems::errorsNotSaved).ifPresent(problems::add);
@@ -285,6 +286,7 @@ public final class Jobs implements Feature, SnapshotSource {
         .thenCompose(ended -> ended)
         .thenRunAsync(
             () -> {
+              rings.newJobs().ifPresent(RingForNewJobs::stop);
               rings.rings().forEach(JobRing::stop);
               errors.stop();
             },

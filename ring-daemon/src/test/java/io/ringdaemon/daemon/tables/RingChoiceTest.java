@@ -38,7 +38,19 @@ class RingChoiceTest {
     }
 
     Host sees(long life, Claim claim, String ring, String... memberOf) {
-      peers.add(new Peer(new NodeLife("peer-" + life, life), false, claim, ring, Set.of(memberOf)));
+      NodeLife node = new NodeLife("peer-" + life, life);
+      peers.add(new Peer(node, false, false, claim, ring, Set.of(memberOf)));
+      return this;
+    }
+
+    /** A daemon of 0.12.0, with its claim for pools. */
+    Host seesOlder(Claim claim, String ring, String... memberOf) {
+      peers.add(new Peer(new NodeLife("older", 1), false, true, claim, ring, Set.of(memberOf)));
+      return this;
+    }
+
+    Host seesDown(Claim claim, String ring, String... memberOf) {
+      peers.add(new Peer(new NodeLife("down", 1), true, false, claim, ring, Set.of(memberOf)));
       return this;
     }
 
@@ -47,13 +59,24 @@ class RingChoiceTest {
       return this;
     }
 
+    private RingChoice facts() {
+      return new RingChoice(rings.get(0), rings, kept, saved, filled, self, peers);
+    }
+
     Result decide() {
-      return new RingChoice(rings.get(0), rings, kept, saved, filled, self, peers).decide();
+      return facts().decide();
+    }
+
+    String outcomeForNewJob() {
+      return outcome(facts().decideForNewJob());
     }
 
     /** The ring in which it grants, or why it doesn't. */
     String outcome() {
-      Result result = decide();
+      return outcome(decide());
+    }
+
+    private static String outcome(Result result) {
       return result.obstacle() == Obstacle.NONE ? result.ring() : result.obstacle().name();
     }
   }
@@ -104,6 +127,44 @@ class RingChoiceTest {
     assertThat(host("cache", "default").sees(1, YIELDS, "default", "default").outcome())
         .isEqualTo("cache");
     assertThat(host("cache", "default").sees(1, YIELDS, "default", "cache", "default").outcome())
+        .isEqualTo("RINGS_DIFFER");
+  }
+
+  @Test
+  void eachNewJobIsAFirstEntry() {
+    Host host = host("jobs", "default").saved("default");
+    host.filled.add("default");
+    assertThat(host.outcomeForNewJob()).isEqualTo("jobs");
+    assertThat(host.sees(1, YIELDS, "default", "default").outcomeForNewJob()).isEqualTo("jobs");
+    assertThat(host.sees(2, WANTS, "default", "default").outcomeForNewJob())
+        .isEqualTo("RINGS_DIFFER");
+  }
+
+  @Test
+  void aDaemonThatIsDownHoldsBackNewJobsOnlyIfItsRingCannotBeSearched() {
+    assertThat(host("default").seesDown(WANTS, "jobs", "default").outcomeForNewJob())
+        .isEqualTo("RINGS_DIFFER");
+    assertThat(host("jobs", "default").seesDown(WANTS, "default", "default").outcomeForNewJob())
+        .isEqualTo("jobs");
+  }
+
+  @Test
+  void anOlderDaemonHoldsBackNewJobsOnlyIfItCreatesThemElsewhere() {
+    for (Claim claim : List.of(WANTS, YIELDS, USES)) {
+      assertThat(host("jobs", "default").seesOlder(claim, "default", "default").outcomeForNewJob())
+          .isEqualTo("RINGS_DIFFER");
+      assertThat(host("default").seesOlder(claim, "default", "default").outcomeForNewJob())
+          .isEqualTo("default");
+      assertThat(host("a", "shared").seesOlder(claim, "b", "shared").outcomeForNewJob())
+          .isEqualTo("a");
+    }
+    assertThat(
+            host("jobs", "default")
+                .seesOlder(USES, "default", "jobs", "default")
+                .outcomeForNewJob())
+        .as("its pools are older than the ring")
+        .isEqualTo("jobs");
+    assertThat(host("default").seesOlder(WANTS, "jobs", "default").outcomeForNewJob())
         .isEqualTo("RINGS_DIFFER");
   }
 
@@ -158,7 +219,7 @@ class RingChoiceTest {
         Result said = other.decide();
         Set<String> shared = new HashSet<>(other.rings);
         shared.retainAll(host.rings);
-        host.peers.add(new Peer(other.self, false, said.claim(), said.ring(), shared));
+        host.peers.add(new Peer(other.self, false, false, said.claim(), said.ring(), shared));
         other.filled.stream().filter(shared::contains).forEach(host.filled::add);
       }
     }

@@ -60,7 +60,9 @@ public class JobsTest {
             Optional.empty(),
             "",
             Optional::empty);
-    var rings = new JobRings(world, List.of(jobs), List.of(), List.of(), Optional.empty(), false);
+    var rings =
+        new JobRings(
+            world, List.of(jobs), List.of(), List.of(), Optional.empty(), Optional.empty(), false);
     return new Jobs(
         LoneMember.NODE.name(),
         rings,
