@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A ring is added to three hosts whose first ring has voters. */
@@ -23,6 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AddedRingTest {
   private static final String VOTERS = "[192.0.2.1, 192.0.2.2, 192.0.2.3]";
   private static final String JOBS_RING = "rings.jobs.leader_election.voters=";
+
+  private static final String LEFT_OUT = "rings.jobs.key_hash=mixed";
+  private static final String NOTICE = "The ring jobs has no voters, unlike the ring default.";
 
   private final WholeCluster cluster = new WholeCluster(1, Layout.THREE_VOTERS);
   private final SimHost one = cluster.hosts.get(0);
@@ -120,6 +124,91 @@ class AddedRingTest {
     cluster.runFor(ofSeconds(40));
 
     assertThat(ask("report", cluster.hosts)).extracting(TextResponse::status).containsOnly(503);
+  }
+
+  private void start(String... options) {
+    cluster.hosts.forEach(host -> host.configure(options));
+    cluster.start();
+  }
+
+  /** Creates a job and a pool, and returns their rings. */
+  private List<String> create(String name) {
+    ask(name, List.of(one));
+    one.change("PUT", "/api/v1/pools/" + name, "{'items': ['door']}");
+    cluster.runFor(ofSeconds(2));
+    return List.of(ringOf(two, "jobs/" + name), ringOf(two, "pools/" + name));
+  }
+
+  private static String status(SimHost host) {
+    return host.get("/api/v1/health").toString();
+  }
+
+  @Test
+  void aRingThatLeavesOutVotersGetsNoWorkSoACutRepeatsNone() {
+    cluster.start();
+    for (SimHost host : cluster.hosts) {
+      restart(host, LEFT_OUT);
+      assertThat(ask("after-" + host.name, cluster.hosts))
+          .extracting(TextResponse::status)
+          .containsExactlyInAnyOrder(200, 409, 409);
+    }
+    assertThat(one.problems()).isEmpty();
+    assertThat(create("report")).containsOnly("default");
+    assertThat(ringOf(one, "jobs")).isEqualTo("default");
+    assertThat(status(one)).contains(NOTICE, "ring-daemon voters jobs --add=192.0.2.1:7946");
+
+    cluster.network.cutOff(Set.of(three.address()));
+    cluster.until(
+        "two leaders of the added ring",
+        () ->
+            cluster.hosts.stream()
+                    .filter(it -> it.ask("GET", "/leader?ring=jobs", "").status() == 200)
+                    .count()
+                == 2);
+    ask("invoices", cluster.hosts);
+    cluster.repairNetwork();
+    cluster.runFor(ofMinutes(1));
+    ask("invoices", cluster.hosts);
+    assertThat(runs).containsEntry("invoices", 1);
+  }
+
+  @Test
+  void aRingKeepsItsWorkWhenItsEmptyListOfVotersIsDeleted() {
+    start(JOBS_RING + "[]");
+    assertThat(create("before")).containsOnly("jobs");
+    assertThat(status(one)).doesNotContain(NOTICE);
+
+    cluster.hosts.forEach(host -> restart(host, LEFT_OUT));
+    assertThat(create("after")).as("all pools share a ring").containsExactly("default", "jobs");
+    assertThat(ask("before", cluster.hosts)).extracting(TextResponse::status).containsOnly(409);
+    assertThat(ringOf(one, "jobs/before")).isEqualTo("jobs");
+  }
+
+  @Test
+  void aRingGetsWorkOnceItRunsWithVotersThatNoFileNames() {
+    start(LEFT_OUT);
+    String change = "{'add': ['192.0.2.1', '192.0.2.2', '192.0.2.3']}";
+    one.change("POST", "/api/v1/rings/jobs/voters", change);
+    cluster.runFor(ofSeconds(30));
+    cluster.hosts.stream().filter(host -> !host.runs()).forEach(SimHost::start);
+    cluster.runFor(ofSeconds(30));
+
+    assertThat(create("report")).containsOnly("jobs");
+    assertThat(status(one)).doesNotContain(NOTICE);
+  }
+
+  /** The layout's first ring leaves out voters here, and the added one has them. */
+  @ParameterizedTest
+  @CsvSource({"'', voted", "default, default"})
+  void locksGoToARingThatLeavesOutVotersOnlyIfItIsNamed(String named, String expected) {
+    start(
+        "rings.default.leader_election.voters=auto",
+        "rings.voted.leader_election.voters=" + VOTERS,
+        "locks.ring='%s'".formatted(named));
+    one.change("PUT", "/v1/kv/owner", "first");
+    cluster.runFor(ofSeconds(5));
+
+    assertThat(two.ask("GET", "/locks", "").body()).contains("ring " + expected);
   }
 
   @Test

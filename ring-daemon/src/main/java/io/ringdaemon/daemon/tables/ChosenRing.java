@@ -51,7 +51,7 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
   /**
    * What the configuration says, by the names of rings.
    *
-   * @param preferred where the first entry is created
+   * @param preferred where the first entry is created, unless {@link UnvotedRings} objects
    * @param possible the rings that can have the tables on this node
    * @param fixed whether only the preferred one may be used
    */

@@ -25,13 +25,15 @@ import java.util.stream.Stream;
  * <p>Jobs are found by their names, so they needn't share a ring. Each new job is treated as a
  * first entry: see {@link #decideForNewJob}.
  *
- * @param preferred the ring that the configuration gives them; it may not be usable
+ * @param configured the ring that the configuration gives them; it may not be usable
+ * @param preferred that ring, or the one that {@link UnvotedRings} puts in its place
  * @param usable the rings in which this node may keep them, in the order of preference
  * @param kept the ring that this process has announced as used
  * @param saved the ring with entries that this node ran last, according to its disk
  * @param filled the rings that have entries in their stores, including tombstones
  */
 record RingChoice(
+    String configured,
     String preferred,
     List<String> usable,
     Optional<String> kept,
@@ -85,7 +87,7 @@ record RingChoice(
   Result decide() {
     Optional<String> own =
         kept.or(() -> saved).or(() -> usable.stream().filter(filled::contains).findFirst());
-    String assumed = own.filter(usable::contains).orElse(preferred);
+    String assumed = own.filter(usable::contains).orElseGet(this::wanted);
     List<Peer> related = related(peers.stream(), assumed);
     List<Peer> running = related.stream().filter(it -> !it.down).toList();
     return first(
@@ -103,9 +105,10 @@ record RingChoice(
    * job may exist there already.
    */
   Result decideForNewJob() {
+    String ring = wanted();
     return unused(
-        preferred,
-        related(peers.stream().map(this::forJobs), preferred).stream()
+        ring,
+        related(peers.stream().map(this::forJobs), ring).stream()
             .filter(it -> !it.down || !usable.contains(it.ring))
             .toList());
   }
@@ -120,9 +123,27 @@ record RingChoice(
     }
     return switch (peer.claim) {
       case WANTS, YIELDS -> peer.wanting(peer.ring);
-      case USES -> peer.wanting(peer.memberOf.contains(preferred) ? preferred : peer.ring);
+      case USES -> peer.wanting(peer.memberOf.contains(configured) ? configured : peer.ring);
       case SILENT, NONE -> peer;
     };
+  }
+
+  /**
+   * The ring for a first entry. The configured ring isn't passed over while one of its members
+   * can't do the same, because the two daemons would then never agree.
+   */
+  private String wanted() {
+    return peers.stream().anyMatch(it -> it.memberOf.contains(configured) && cannotFollow(it))
+        ? configured
+        : preferred;
+  }
+
+  /** One that lacks the preferred ring is heeded only while that has no entries for it to miss. */
+  private boolean cannotFollow(Peer peer) {
+    return peer.older
+        || (peer.ring.equals(configured)
+            && !peer.memberOf.contains(preferred)
+            && !filled.contains(preferred));
   }
 
   /** Groups of hosts may have rings and pools of their own, and share yet another ring. */

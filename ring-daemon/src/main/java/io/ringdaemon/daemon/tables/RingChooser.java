@@ -41,6 +41,7 @@ final class RingChooser<V extends EntryMap<?, V>> {
   private final Map<String, RingRuntime> all = new LinkedHashMap<>();
   private final Map<String, RingMember> possible = new LinkedHashMap<>();
   private final List<String> usable;
+  private final String configured;
   private final String preferred;
   private final List<SavedRing> saved;
   private final boolean fixed;
@@ -53,16 +54,16 @@ final class RingChooser<V extends EntryMap<?, V>> {
   /**
    * Reads the saved tables, so it blocks.
    *
-   * @param preferredName where the first entry is created
+   * @param configuredName where the first entry is created, unless {@link UnvotedRings} objects
    * @param possibleNames the rings that can have the tables on this node
-   * @param fixed whether only the preferred one may be used
+   * @param fixed whether only the configured one may be used
    * @param onChange runs on the loop when the choice may have changed
    */
   RingChooser(
       NodeContext node,
       Map<String, RingRuntime> rings,
       TableKind<V> kind,
-      Optional<String> preferredName,
+      Optional<String> configuredName,
       List<String> possibleNames,
       boolean fixed,
       Runnable onChange) {
@@ -70,8 +71,13 @@ final class RingChooser<V extends EntryMap<?, V>> {
     this.kind = kind;
     this.onChange = onChange;
     this.fixed = fixed;
-    this.preferred = preferredName.map(this::keyOf).orElse("");
-    Stream.concat(preferredName.stream(), rings.keySet().stream())
+    UnvotedRings unvoted = new UnvotedRings(node, rings.values());
+    this.configured = configuredName.map(this::keyOf).orElse("");
+    this.preferred =
+        configuredName
+            .map(name -> keyOf(fixed ? name : unvoted.inPlaceOf(name, possibleNames)))
+            .orElse("");
+    Stream.concat(configuredName.stream(), rings.keySet().stream())
         .forEach(name -> {
           RingRuntime ring = Objects.requireNonNull(rings.get(name));
           if (all.putIfAbsent(keyOf(name), ring) == null && possibleNames.contains(name)) {
@@ -168,6 +174,7 @@ final class RingChooser<V extends EntryMap<?, V>> {
     List<SavedRing> mine =
         saved.stream().filter(it -> !fixed || keyOf(it.name()).equals(preferred)).toList();
     return new RingChoice(
+        configured,
         preferred,
         usable,
         kept,

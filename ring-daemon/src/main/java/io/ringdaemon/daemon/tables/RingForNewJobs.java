@@ -69,6 +69,11 @@ public final class RingForNewJobs {
     });
   }
 
+  /** The name of the ring, unless the other daemons keep new jobs in the configured one. */
+  public String preferred() {
+    return chooser.nameOf(chooser.preferred());
+  }
+
   /** The name of the ring. Call {@link #refuse} before a job is created there. Any thread. */
   public String ring() {
     return ring;

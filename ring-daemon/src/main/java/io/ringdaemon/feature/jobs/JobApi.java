@@ -118,8 +118,8 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards, Supplier<Stri
   Response list(Request request) {
     return Json.withList(
         new ListJson(
-            rings.first().map(JobRing::name).orElse(null),
-            rings.first().map(JobRing::strength).orElse(null),
+            rings.forNewJobs().map(JobRing::name).orElse(null),
+            rings.forNewJobs().map(JobRing::strength).orElse(null),
             rings.whyOutdated().orElse(null),
             List.of()),
         rings.jobs().stream().filter(job -> request.mayUse(job.name())).toList(),

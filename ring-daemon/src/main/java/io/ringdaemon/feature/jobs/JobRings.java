@@ -68,7 +68,7 @@ record JobRings(
     RingForNewJobs newJobs = RingForNewJobs.start(node, all, possibleRings(all));
     all.forEach((name, ring) -> {
       if (!name.equals(rings.getFirst().name()) && JobRing.takesPart(ring.member())) {
-        if (saved.contains(name)) {
+        if (name.equals(newJobs.preferred()) || saved.contains(name)) {
           rings.add(JobRing.start(node, ring));
         } else {
           idle.add(ring);
@@ -180,9 +180,12 @@ record JobRings(
     }
   }
 
-  /** The ring for new jobs. */
-  Optional<JobRing> first() {
-    return rings.stream().findFirst();
+  /** Empty if this node has no rings. */
+  Optional<JobRing> forNewJobs() {
+    return newJobs
+        .map(RingForNewJobs::ring)
+        .flatMap(name -> rings.stream().filter(it -> it.name().equals(name)).findFirst())
+        .or(() -> rings.stream().findFirst());
   }
 
   Stream<JobMember> members() {
@@ -201,7 +204,7 @@ record JobRings(
   }
 
   Optional<JobView> job(String name) {
-    return first()
+    return forNewJobs()
         .map(any -> ringOf(name, JobRings::shown))
         .flatMap(ring ->
             Optional.of(shown(ring).job(name)).filter(it -> !it.getRemoved()).map(ring::view));
@@ -225,13 +228,16 @@ record JobRings(
   /** Earlier versions began a job again in the first ring, so its entry there counts. */
   private JobRing ringOf(String name, Function<JobRing, JobTable> tables) {
     Job first = tables.apply(rings.getFirst()).job(name);
+    if (!first.getRemoved()) {
+      return rings.getFirst();
+    }
     for (JobRing ring : rings) {
       Job job = tables.apply(ring).job(name);
-      if (first.getRemoved() && !job.getRemoved() && job.getIndex() > first.getIndex()) {
+      if (!job.getRemoved() && job.getIndex() > first.getIndex()) {
         return ring;
       }
     }
-    return rings.getFirst();
+    return forNewJobs().orElseThrow();
   }
 
   /**
@@ -417,7 +423,7 @@ record JobRings(
   /** Why the jobs of any ring may be out of date here. Any thread. */
   Optional<String> whyOutdated() {
     return Stream.concat(
-            first().stream(),
+            forNewJobs().stream(),
             rings.stream()
                 .filter(it ->
                     it.member().filter(jobs -> !jobs.table().entries().isEmpty()).isPresent()))

@@ -230,9 +230,9 @@ public final class Jobs implements Feature, SnapshotSource {
 
   @Override
   public List<Place> snapshotPlaces() {
-    JobRing first = rings.first().orElseThrow(() -> new HttpProblem(422, JobRing.NO_RING));
+    JobRing first = rings.forNewJobs().orElseThrow(() -> new HttpProblem(422, JobRing.NO_RING));
     List<Place> places = new ArrayList<>(List.of(place(first, List.of())));
-    for (JobRing ring : rings.rings().stream().skip(1).toList()) {
+    for (JobRing ring : rings.rings().stream().filter(it -> !it.equals(first)).toList()) {
       List<String> names =
           rings.jobs().stream().filter(job -> job.ring().equals(ring)).map(JobView::name).toList();
       if (!names.isEmpty()) {

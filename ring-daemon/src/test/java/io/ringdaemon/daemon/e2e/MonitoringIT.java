@@ -123,6 +123,7 @@ class MonitoringIT {
             "--set=memberlist.join_members=[" + seeds + "]",
             "--set=rings.voted.leader_election.voters=[" + seeds + ", 127.0.0.1:1]",
             "--set=rings.voted.leader_election.patience=4",
+            "--set=rings.default.leader_election.voters=[]",
             "--set=partition_rings.orders={ring: default}",
             "--set=ha={enabled: true, listen_address: '127.0.0.1:0', forward_to: ['http://127.0.0.1:1/']}",
             "--set=targets.node={ring: default, files: ['" + folder + "/*.json']}");

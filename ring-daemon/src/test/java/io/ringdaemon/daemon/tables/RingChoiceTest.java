@@ -31,6 +31,7 @@ class RingChoiceTest {
     private final List<Peer> peers = new ArrayList<>();
     private Optional<String> kept = Optional.empty();
     private Optional<String> saved = Optional.empty();
+    private boolean passesOver; // its first ring
 
     Host(long life, List<String> rings) {
       this.self = new NodeLife("host-" + life, life);
@@ -60,7 +61,8 @@ class RingChoiceTest {
     }
 
     private RingChoice facts() {
-      return new RingChoice(rings.get(0), rings, kept, saved, filled, self, peers);
+      return new RingChoice(
+          rings.get(0), rings.get(passesOver ? 1 : 0), rings, kept, saved, filled, self, peers);
     }
 
     Result decide() {
@@ -166,6 +168,40 @@ class RingChoiceTest {
         .isEqualTo("jobs");
     assertThat(host("default").seesOlder(WANTS, "jobs", "default").outcomeForNewJob())
         .isEqualTo("RINGS_DIFFER");
+  }
+
+  private static Host besideVoters() {
+    Host host = host("unvoted", "voted");
+    host.passesOver = true;
+    return host;
+  }
+
+  @Test
+  void aRingThatIsPassedOverKeepsWhatItHas() {
+    assertThat(besideVoters().outcome()).isEqualTo("voted");
+    assertThat(besideVoters().saved("unvoted").outcome()).isEqualTo("unvoted");
+    assertThat(besideVoters().saved("unvoted").outcomeForNewJob()).isEqualTo("voted");
+  }
+
+  @Test
+  void aRingIsNotPassedOverWhileAnOlderDaemonHasIt() {
+    Host host = besideVoters().seesOlder(WANTS, "unvoted", "unvoted", "voted");
+    assertThat(List.of(host.outcome(), host.outcomeForNewJob())).containsOnly("unvoted");
+    assertThat(besideVoters().seesOlder(USES, "voted", "unvoted", "voted").outcomeForNewJob())
+        .isEqualTo("unvoted");
+    assertThat(besideVoters().seesOlder(WANTS, "voted", "voted").outcomeForNewJob())
+        .isEqualTo("voted");
+  }
+
+  @Test
+  void aRingIsNotPassedOverForOneThatSomeOfItsMembersLack() {
+    Host host = besideVoters().sees(1, YIELDS, "unvoted", "unvoted");
+    assertThat(List.of(host.outcome(), host.outcomeForNewJob())).containsOnly("unvoted");
+    host.filled.add("voted");
+    assertThat(host.outcomeForNewJob()).as("it could repeat those jobs").isEqualTo("voted");
+    assertThat(besideVoters().sees(1, WANTS, "voted", "unvoted").outcomeForNewJob())
+        .as("a witness")
+        .isEqualTo("voted");
   }
 
   /**
