@@ -16,7 +16,7 @@
 @endif
 </svg>
 <figcaption>
-@if(circle.tokens())Outer ring: who owns each range of keys. Inner ring: each instance's total.@elseif(circle.legend().isEmpty())Each instance's share of all keys.@else Shares of all keys by zone.
+@if(circle.tokens())Outer ring: who owns each range of keys. Inner ring: each instance's total.@elseif(circle.legend().isEmpty())Each instance's share of all keys while all are healthy.@else Shares of all keys by zone, while all instances are healthy.
 <span class="legend">@for(var entry : circle.legend())<span><span class="mark ${entry.style()}"></span> <bdi>${entry.name()}</bdi></span> @endfor</span>
 @endif
 @if(!circle.other().isEmpty()) <a href="${circle.other()}">${circle.tokens() ? "Hide tokens" : "Show tokens"}</a>@endif

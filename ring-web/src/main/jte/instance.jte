@@ -7,6 +7,7 @@
 @if(page.row().leader() || page.row().self() || !page.nodeHref().isEmpty())
 <p>@if(page.row().leader())It is the leader. @endif@if(page.row().self())It runs on this node.@elseif(!page.nodeHref().isEmpty())<a href="${page.nodeHref()}">Open this ring on its node</a>@endif</p>
 @endif
+@if(!page.keys().isEmpty())<p><bdi>${page.keys()}</bdi></p>@endif
 @if(page.mayChange())
 <form method="post" action="${page.action()}" class="act">
 <a class="button ${page.row().down() ? "danger" : ""}" href="${page.row().confirm()}">Forget…</a>
@@ -32,7 +33,7 @@
 @if(page.ranges().isEmpty())
 <p>It owns no tokens.</p>
 @else
-<p>This instance is the first owner of these ranges. Each range ends just before one of its tokens.</p>
+<p>While all instances are healthy, this one is the first owner of these ranges. Each range ends just before one of its tokens.</p>
 <details id="ranges">
 <summary>@if(page.allRanges() > page.ranges().size())The first ${page.ranges().size()} of @endif${page.allRanges()} ${page.allRanges() == 1 ? "range" : "ranges"}</summary>
 <table>

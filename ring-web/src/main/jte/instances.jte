@@ -56,9 +56,9 @@
 <th scope="row">@if(!row.letter().isEmpty())<span class="mark ${row.colour()}" aria-hidden="true">${row.letter()}</span>@endif<span class="who"><a class="id" href="${row.href()}">${row.name()}</a>@if(row.leader()) <span class="badge lead">leader</span>@endif<span class="sub"><bdi>${row.addr()}</bdi>@if(row.self()) · this node@endif@if(row.readOnly()) · read-only@endif</span>@if(!row.labels().isEmpty())<span class="sub"><bdi>${row.labels()}</bdi></span>@endif</span></th>
 @if(table.ofApplications())<td class="wide-only"><bdi>${row.host()}</bdi></td>@endif
 @if(!table.zones().isEmpty())<td class="wide-only"><bdi>${row.zone()}</bdi></td>@endif
-<td class="status"><span class="health ${row.style()}">${row.status()}</span>@if(!row.note().isEmpty())<span class="sub"><bdi>${row.note()}</bdi></span>@endif</td>
+<td class="status"><span class="health ${row.style()}">${row.status()}</span>@if(!row.note().isEmpty())<span class="sub"><bdi>${row.note()}</bdi></span>@endif@if(!row.shareOfTokens().isEmpty())<span class="sub narrow-only">serves ${row.share()}, usually ${row.shareOfTokens()}</span>@endif</td>
 <td class="nowrap wide-only">${table.ofApplications() ? row.age() : row.lastContact()}</td>
-<td class="nowrap wide-only"><svg class="bar" width="90" height="8" aria-hidden="true"><rect class="ground" width="90" height="8" rx="4"/><rect class="${row.letter().isEmpty() ? "filled" : row.colour()}" width="${row.bar()}%" height="8" rx="4"/></svg> ${row.share()}<span class="sub">${row.tokens()}</span></td>
+<td class="nowrap wide-only"><svg class="bar" width="90" height="8" aria-hidden="true"><rect class="ground" width="90" height="8" rx="4"/><rect class="${row.letter().isEmpty() ? "filled" : row.colour()}" width="${row.bar()}%" height="8" rx="4"/></svg> ${row.share()}<span class="sub">@if(!row.shareOfTokens().isEmpty())usually ${row.shareOfTokens()} · @endif${row.tokens()}</span></td>
 @if(!page.mayChange() || !row.down())
 <td class="do wide-only"><a class="more" href="${row.href()}" aria-label="More about ${row.name()}">⋯</a></td>
 @elseif(page.asksBeforeForgetting().test(row.id()))

@@ -1,7 +1,9 @@
 package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.console.Ages;
+import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.ListCommand;
 import io.ringdaemon.daemon.console.Table;
 import java.nio.file.Path;
@@ -29,9 +31,10 @@ import tools.jackson.databind.JsonNode;
       "Examples:",
       "  ring-daemon ring",
       "  ring-daemon ring default --watch",
+      "  ring-daemon ring default --without=host-2 --add=1",
       "  ring-daemon ring default --watch --template=nginx --output=ring.conf --exec='nginx -s reload'",
       "",
-      "Exit codes: 0 success, 1 no such ring, 2 wrong usage, 3 can't reach the daemon"
+      "Exit codes: 0 success, 1 no such ring or instance, 2 wrong usage, 3 can't reach the daemon"
     })
 public final class RingCommand extends ListCommand {
   private static final List<String> WORST_FIRST = List.of("down", "failing", "suspect", "healthy");
@@ -44,6 +47,8 @@ public final class RingCommand extends ListCommand {
 
   @Mixin private RingFile file;
 
+  @Mixin private RingPreview preview;
+
   @Override
   protected boolean outputIsFile() {
     return file.isWanted();
@@ -51,6 +56,9 @@ public final class RingCommand extends ListCommand {
 
   @Override
   protected int ask(DaemonClient daemon) {
+    if (preview.isWanted()) {
+      return showPreview(daemon);
+    }
     if (!file.isWanted()) {
       return super.ask(daemon);
     }
@@ -64,6 +72,20 @@ public final class RingCommand extends ListCommand {
         watches(),
         this,
         ticker());
+  }
+
+  private int showPreview(DaemonClient daemon) {
+    if (file.isWanted() || watches()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--without and --add go with neither --watch nor --template.");
+    }
+    JsonNode body = daemon.get(ringPath(ring(daemon, ring)) + preview.request()).orFail().body();
+    print(body, RingPreview.table(body));
+    if (!json()) {
+      out().println();
+      RingPreview.summary(body).forEach(out()::println);
+    }
+    return ExitCode.OK;
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.ringdaemon.feature.drain;
 
+import io.ringdaemon.ring.Preview;
 import io.ringdaemon.web.Work;
+import io.ringdaemon.web.health.PreviewWording;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What would become of the users' work without some hosts, one sentence each.
@@ -59,6 +62,11 @@ record Impact(List<String> moves, List<String> stops, List<String> locks, List<S
       List<Work> work, List<Lead> leads, Set<String> available, Map<String, Report> reports) {}
 
   static Impact of(Cluster cluster, Set<String> gone) {
+    return of(cluster, gone, Map.of());
+  }
+
+  /** {@code previews}: by ring, the keys that would move. Of other rings it names no share. */
+  static Impact of(Cluster cluster, Set<String> gone, Map<String, Preview> previews) {
     Set<String> staying = new TreeSet<>(cluster.available);
     staying.removeAll(gone);
     var found =
@@ -66,7 +74,7 @@ record Impact(List<String> moves, List<String> stops, List<String> locks, List<S
     cluster.leads.forEach(it -> found.addLead(it, gone, staying, cluster.reports));
     cluster.work.stream()
         .filter(it -> !Collections.disjoint(it.places().held().keySet(), gone))
-        .forEach(it -> found.addWork(it, gone, staying, cluster.reports));
+        .forEach(it -> found.addWork(it, gone, staying, cluster.reports, previews));
     return new Impact(
         shortened(found.moves, MAX_LINES),
         shortened(found.stops, MAX_LINES),
@@ -137,7 +145,11 @@ record Impact(List<String> moves, List<String> stops, List<String> locks, List<S
   }
 
   private void addWork(
-      Work work, Set<String> gone, Set<String> staying, Map<String, Report> reports) {
+      Work work,
+      Set<String> gone,
+      Set<String> staying,
+      Map<String, Report> reports,
+      Map<String, Preview> previews) {
     Work.Places places = work.places();
     String name = work.kind().word() + " " + Wording.shown(work.name());
     Function<String, Work.Offer> offer =
@@ -161,7 +173,7 @@ record Impact(List<String> moves, List<String> stops, List<String> locks, List<S
       moves.add(
           switch (work.kind()) {
             case POOL -> "%s of the %s.".formatted(Wording.count(held, "item", "items"), name);
-            case RING -> "The keys of the %s.".formatted(name);
+            case RING -> keys(name, previews.get(work.name()));
             default -> "The %s.".formatted(name);
           });
     } else if (work.kind() == Work.Kind.CRON_JOB
@@ -173,6 +185,14 @@ record Impact(List<String> moves, List<String> stops, List<String> locks, List<S
     } else {
       stops.add(withoutPlace(work.kind(), name, places.size() - room) + cause);
     }
+  }
+
+  /** A host that is drained already has no share left. */
+  private static String keys(String ring, @Nullable Preview preview) {
+    return preview == null || preview.moved() == 0
+        ? "The keys of the %s.".formatted(ring)
+        : "%s of the keys of the %s, to %s."
+            .formatted(Wording.fine(preview.moved()), ring, PreviewWording.heirs(preview));
   }
 
   private static String naming(String beginning, List<String> hosts) {

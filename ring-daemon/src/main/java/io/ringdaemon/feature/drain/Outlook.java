@@ -8,6 +8,7 @@ import io.ringdaemon.partition.PartitionDesc;
 import io.ringdaemon.partition.PartitionState;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Operation;
+import io.ringdaemon.ring.Preview;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.HostPlans;
 import io.ringdaemon.web.MemberStatus;
@@ -85,7 +86,19 @@ final class Outlook implements HostPlans {
 
   /** What would stop without this host, apart from its stores. */
   Impact ofSelf(Snapshot now) {
-    return Impact.of(cluster(now), Set.of(now.node().name()));
+    String self = now.node().name();
+    Map<String, Preview> previews = new HashMap<>();
+    for (RingStatus ring : now.rings()) {
+      List<String> own =
+          ring.ring().instances().stream()
+              .filter(it -> hostOf(it).equals(self))
+              .map(Instance::id)
+              .toList();
+      if (!own.isEmpty()) {
+        previews.put(ring.name(), Preview.of(ring.ring(), own, 0));
+      }
+    }
+    return Impact.of(cluster(now), Set.of(self), previews);
   }
 
   /** The partitions of this drained host that no other host reads, one sentence each. */

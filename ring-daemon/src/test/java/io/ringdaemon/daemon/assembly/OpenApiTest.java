@@ -572,6 +572,8 @@ final class OpenApiTest {
     calls.add(new Call(oldPath, "/api/v1/rings/zoned/token-ranges/b"));
     calls.add(new Call(oldPath, "/api/v1/rings/zoned/token-ranges/x"));
     calls.add(new Call("GET " + RING + "/ownership", ring + "/ownership"));
+    calls.add(new Call("GET " + RING + "/preview", ring + "/preview"));
+    calls.add(new Call("GET " + RING + "/preview", ring + "/preview?add=2"));
     calls.add(new Call("GET " + RING + "/events", ring + "/events"));
     calls.add(new Call("GET " + RING + "/events", ring + "/events", stream, ""));
     calls.add(new Call("GET " + RING + "/leader", ring + "/leader"));

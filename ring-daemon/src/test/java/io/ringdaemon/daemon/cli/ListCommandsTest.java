@@ -97,6 +97,32 @@ class ListCommandsTest {
   }
 
   @Test
+  void aPreviewShowsTheSharesBeforeAndAfter() {
+    daemon.answer(
+        "GET /api/v1/rings/r/preview",
+        200,
+        """
+        {'ring':'r','movedShare':0.625,'replicas':{'changedShare':0.9,'now':2,'after':2},
+         'added':{'count':2,'tokenCount':128,'share':0.3125},
+         'instances':[{'id':'a','now':0.5,'after':0.375},{'id':'b','now':0.5,'after':0}]}\
+        """);
+
+    assertThat(ask("ring", "r", "--without=b", "--add=2").out())
+        .isEqualTo(
+            """
+            INSTANCE         SHARE NOW  SHARE AFTER
+            a                50.0%      37.5%
+            b                50.0%      0.0%
+            (each of 2 new)             31.3%
+
+            62.5% of the keys would move.
+            With replicas, 90.0% of the keys would get another owner.
+            These are averages, for new instances with 128 random tokens.
+            """);
+    assertThat(ask("ring", "r", "--add=1", "--watch").code()).isEqualTo(2);
+  }
+
+  @Test
   void onlyStatesAreColoured() {
     var table = new Table("ID", "STATUS").row("dead", "down").row("b", "healthy");
 

@@ -185,6 +185,10 @@ final class RingApi {
     return Json.response(200, new Ownership(ring.name(), all));
   }
 
+  Response preview(Request request) {
+    return Json.response(200, PreviewJson.of(poll.ring(request).ring(), request.query()));
+  }
+
   /** The last events, newest first; or, as a stream, oldest first, followed by new ones. */
   CompletionStage<Response> events(Request request) {
     RingStatus status = poll.ring(request);

@@ -143,6 +143,7 @@ public final class WebRoutes {
         .get(ring + "/instances/{id}/token-ranges", now(shards::tokenRanges))
         .get(ring + "/token-ranges/{id}", now(shards::tokenRanges)) // its old path
         .get(ring + "/ownership", now(rings::ownership))
+        .get(ring + "/preview", now(rings::preview))
         .get(ring + "/events", rings::events)
         .get(ring + "/leader", leaders::leader)
         .post(ring + "/leader/resign", changes::resign)

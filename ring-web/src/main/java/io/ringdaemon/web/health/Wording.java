@@ -37,7 +37,9 @@ public final class Wording {
 
   /** A share of one among thousands of others: 0.0512%. */
   public static String fine(double share) {
-    return share >= 0.01 ? percent(share) : String.format(Locale.ROOT, "%.3g%%", share * 100);
+    return share >= 0.01 || share == 0
+        ? percent(share)
+        : String.format(Locale.ROOT, "%.3g%%", share * 100);
   }
 
   /** A share as a multiple of the average: 1.3× average. */

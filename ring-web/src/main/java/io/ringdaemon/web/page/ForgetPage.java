@@ -1,8 +1,10 @@
 package io.ringdaemon.web.page;
 
 import io.ringdaemon.ring.Instance;
-import io.ringdaemon.ring.Ring;
+import io.ringdaemon.ring.Preview;
+import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.health.PreviewWording;
 import io.ringdaemon.web.health.Status;
 import io.ringdaemon.web.health.Wording;
 import java.time.Duration;
@@ -37,7 +39,6 @@ public record ForgetPage(
   }
 
   static ForgetPage of(PageData data, RingStatus status, List<Instance> leaving, String wrong) {
-    Ring ring = status.ring();
     List<String> running =
         leaving.stream().filter(one -> !Status.isGone(one)).map(Instance::id).toList();
     boolean single = leaving.size() == 1;
@@ -56,10 +57,7 @@ public record ForgetPage(
         single ? what(leaving.getFirst(), status) : what(leaving.size(), running.size()),
         effects(data, status, leaving, running),
         leaving.stream().map(Instance::id).toList(),
-        leaving.stream()
-            .limit(MAX_SHOWN)
-            .map(one -> InstanceRow.of(one, ring.ordinal(one.id()), status))
-            .toList(),
+        leaving.stream().limit(MAX_SHOWN).map(InstanceRow.in(status)).toList(),
         Math.max(0, leaving.size() - MAX_SHOWN),
         running.isEmpty() ? "" : single ? name : Integer.toString(leaving.size()),
         Wording.names(others),
@@ -117,32 +115,17 @@ public record ForgetPage(
               + " is back.");
     }
     if (!status.onlyElects()) {
-      effects.add(keys(status.ring(), leaving, !running.isEmpty()));
+      List<String> ids = leaving.stream().map(Instance::id).toList();
+      effects.add(PreviewWording.removal(Preview.of(status.ring(), ids, 0)));
+      RingOptions options = status.ring().options();
+      if (running.size() < leaving.size()
+          && status.usesReplicas()
+          && options.replicationFactor() > 1
+          && !options.isOfApplications()) {
+        effects.add(
+            "Replicated reads and writes still count an instance that is down. Once it is forgotten, they use the next one instead.");
+      }
     }
     return effects;
-  }
-
-  private static String keys(Ring ring, List<Instance> leaving, boolean running) {
-    boolean single = leaving.size() == 1;
-    double[] shares = ring.shares();
-    double share = leaving.stream().mapToDouble(one -> shares[ring.ordinal(one.id())]).sum();
-    String keys = (single ? "its" : "their") + " keys (" + Wording.percent(share) + ")";
-    String heirs = single ? NextOwners.of(ring, leaving.getFirst()) : healthyLeft(ring, leaving);
-    if (heirs.isEmpty()) {
-      return "No other instance is healthy, so nothing can take over " + keys + ".";
-    }
-    return (running
-            ? "Until " + (single ? "it rejoins, " : "they rejoin, ") + keys
-            : Wording.capital(keys))
-        + " move to "
-        + heirs
-        + ".";
-  }
-
-  private static String healthyLeft(Ring ring, List<Instance> leaving) {
-    return ring.instances().stream()
-            .anyMatch(one -> one.health().healthy() && !leaving.contains(one))
-        ? "other instances"
-        : "";
   }
 }

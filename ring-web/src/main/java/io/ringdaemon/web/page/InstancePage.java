@@ -1,5 +1,7 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.web.health.PreviewWording;
+import io.ringdaemon.ring.Preview;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.Registrant;
 import io.ringdaemon.ring.Instance;
@@ -21,6 +23,8 @@ import java.util.Map;
  * An instance: its health, what it reports about itself, the keys it owns, and its events.
  *
  * @param nodeHref the ring's page on the node of this instance; empty if it is this node or unknown
+ * @param share of its tokens
+ * @param keys what would move without it; empty if the ring divides no keys
  * @param ranges the first key ranges it owns, of {@code allRanges}
  */
 public record InstancePage(
@@ -34,6 +38,7 @@ public record InstancePage(
     String nodeHref,
     List<Fact> facts,
     String share,
+    String keys,
     List<Range> ranges,
     int allRanges,
     List<RingPage.EventRow> events) {
@@ -49,7 +54,7 @@ public record InstancePage(
 
   static InstancePage of(PageData data, RingStatus status, Instance one) {
     List<Ring.Arc> arcs = status.ring().arcs(one.id());
-    InstanceRow row = InstanceRow.of(one, status.ring().ordinal(one.id()), status);
+    InstanceRow row = InstanceRow.in(status).apply(one);
     String node = one.desc().origin().node().name();
     String alarm = Status.of(one).isProblem() ? row.status().toLowerCase(Locale.ROOT) : "";
     return new InstancePage(
@@ -65,12 +70,20 @@ public record InstancePage(
         Paths.onNode(data.members(), node, Paths.ring(status.name())),
         facts(one, status),
         Wording.percent(status.ring().shares()[status.ring().ordinal(one.id())]),
+        status.onlyElects() ? "" : keys(status.ring(), one),
         arcs.stream().limit(MAX_RANGES).map(InstancePage::range).toList(),
         arcs.size(),
         RingPage.rows(
             "",
             status.events().stream().filter(event -> event.instance().equals(one.id())).toList(),
             status.now()));
+  }
+
+  private static String keys(Ring ring, Instance one) {
+    Preview preview = Preview.of(ring, List.of(one.id()), 0);
+    return preview.moved() == 0
+        ? "It handles no keys now."
+        : "If it stopped: " + PreviewWording.removal(preview);
   }
 
   private static String what(InstanceRow row) {

@@ -2,6 +2,7 @@ package io.ringdaemon.web.page;
 
 import io.ringdaemon.model.Registrant;
 import io.ringdaemon.ring.Instance;
+import io.ringdaemon.ring.ServedShares;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.health.Status;
 import io.ringdaemon.web.health.When;
@@ -9,6 +10,8 @@ import io.ringdaemon.web.health.Wording;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.DoubleFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -18,6 +21,8 @@ import java.util.stream.Collectors;
  * @param age of its process, and {@code labels} as one line: both empty in a ring of daemons
  * @param status in one word; {@code style} is its class in the style sheet
  * @param note since when it isn't healthy, and why; empty if it is
+ * @param share of the keys that it handles now
+ * @param shareOfTokens the share that it has while all instances serve; empty if that is the same
  * @param bar its share of the keys as a width from 0 to 100
  * @param down whether its node or its process is gone, so that it doesn't rejoin when it is
  *     forgotten
@@ -37,6 +42,7 @@ public record InstanceRow(
     String note,
     String lastContact,
     String share,
+    String shareOfTokens,
     String tokens,
     String bar,
     boolean leader,
@@ -46,12 +52,24 @@ public record InstanceRow(
     String href,
     String confirm) {
 
-  static InstanceRow of(Instance instance, int ordinal, RingStatus ring) {
+  /** Makes the rows of a ring. It computes the shares once, because that reads all tokens. */
+  static Function<Instance, InstanceRow> in(RingStatus ring) {
+    double[] served = ServedShares.of(ring.ring());
+    double[] ofTokens = ring.ring().shares();
+    return instance -> {
+      int ordinal = ring.ring().ordinal(instance.id());
+      return of(instance, ordinal, served[ordinal], ofTokens[ordinal], ring);
+    };
+  }
+
+  private static InstanceRow of(
+      Instance instance, int ordinal, double share, double ofTokens, RingStatus ring) {
     Status status = Status.of(instance);
     String id = instance.id();
     int size = ring.ring().instances().size();
-    double share = ring.ring().shares()[ordinal];
     boolean small = size <= Circle.MAX_LETTERS;
+    DoubleFunction<String> worded =
+        part -> small || part == 0 ? Wording.percent(part) : Wording.timesAverage(part * size);
     return new InstanceRow(
         small ? Circle.letter(ordinal) : "",
         Circle.colour(ordinal),
@@ -66,7 +84,8 @@ public record InstanceRow(
         status.level().style(),
         note(instance, status, ring.now()),
         lastContact(instance, ring),
-        small ? Wording.percent(share) : Wording.timesAverage(share * size),
+        worded.apply(share),
+        worded.apply(ofTokens).equals(worded.apply(share)) ? "" : worded.apply(ofTokens),
         Wording.count(instance.owned().size(), "token", "tokens"),
         Long.toString(Math.round(Math.min(100, share * (small ? 100 : 50 * size)))),
         ring.leaderId().filter(id::equals).isPresent(),

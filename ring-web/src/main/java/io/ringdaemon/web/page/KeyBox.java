@@ -47,10 +47,7 @@ public record KeyBox(
     if (!key.isEmpty()) {
       try {
         ReplicationSet set = ring.owners(hash, operation);
-        owners =
-            set.instances().stream()
-                .map(one -> InstanceRow.of(one, ring.ordinal(one.id()), status))
-                .toList();
+        owners = set.instances().stream().map(InstanceRow.in(status)).toList();
         answer = answer(ring, hash, operation, set);
       } catch (TooFewHealthyInstancesException e) {
         answer =

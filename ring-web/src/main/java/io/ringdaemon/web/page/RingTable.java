@@ -2,6 +2,7 @@ package io.ringdaemon.web.page;
 
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
+import io.ringdaemon.ring.ServedShares;
 import io.ringdaemon.web.LastContact;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.health.Status;
@@ -70,7 +71,8 @@ public record RingTable(
         found.stream()
             .skip((long) (page - 1) * PAGE)
             .limit(PAGE)
-            .map(i -> InstanceRow.of(all.get(i), i, status))
+            .map(all::get)
+            .map(InstanceRow.in(status))
             .toList(),
         chips(all, query),
         columns(query, zones, ring.options().isOfApplications()),
@@ -98,7 +100,6 @@ public record RingTable(
 
   private static Comparator<Integer> order(Ring ring, LastContact lastContact, String sort) {
     List<Instance> all = ring.instances();
-    double[] shares = ring.shares();
     boolean down = sort.startsWith("-");
     Comparator<Integer> order =
         switch (down ? sort.substring(1) : sort) {
@@ -107,7 +108,10 @@ public record RingTable(
           case "host" -> by(all, Instance::host);
           case "age" -> by(all, one -> -one.desc().registered());
           case "contact" -> by(all, one -> -lastContact.with(one).getEpochSecond());
-          case "share" -> Comparator.comparingDouble(i -> shares[i]);
+          case "share" -> {
+            double[] shares = ServedShares.of(ring);
+            yield Comparator.comparingDouble(i -> shares[i]);
+          }
           default -> by(all, Status::of);
         };
     return (down ? order.reversed() : order).thenComparing(Comparator.naturalOrder());

@@ -2,6 +2,7 @@ package io.ringdaemon.web.page;
 
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
+import io.ringdaemon.ring.ServedShares;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.health.Status;
 import io.ringdaemon.web.health.Wording;
@@ -43,15 +44,16 @@ public record Zones(List<Line> lines, int more) {
 
   static Zones of(Ring ring, RingQuery query, RingStatus status) {
     List<Line> lines = new ArrayList<>();
+    double[] shares = ServedShares.of(ring);
     for (String zone : ring.zones().stream().limit(MAX_LINES).toList()) {
-      lines.add(line(ring, zone, query, status));
+      lines.add(line(ring, shares, zone, query, status));
     }
     return new Zones(lines, Math.max(0, ring.zones().size() - MAX_LINES));
   }
 
-  private static Line line(Ring ring, String zone, RingQuery query, RingStatus status) {
+  private static Line line(
+      Ring ring, double[] shares, String zone, RingQuery query, RingStatus status) {
     List<Instance> all = ring.instances();
-    double[] shares = ring.shares();
     List<Integer> members =
         IntStream.range(0, all.size())
             .filter(i -> all.get(i).zone().equals(zone))
@@ -70,13 +72,13 @@ public record Zones(List<Line> lines, int more) {
         problems >= members.size() * MANY_PROBLEMS,
         Wording.percent(share),
         Long.toString(Math.round(share * 100)),
-        owner(ring, members.getFirst(), status),
-        owner(ring, members.getLast(), status));
+        owner(ring, shares, members.getFirst(), status),
+        owner(ring, shares, members.getLast(), status));
   }
 
-  private static Owner owner(Ring ring, int ordinal, RingStatus status) {
+  private static Owner owner(Ring ring, double[] shares, int ordinal, RingStatus status) {
     String id = ring.instances().get(ordinal).id();
-    double timesAverage = ring.shares()[ordinal] * ring.instances().size();
+    double timesAverage = shares[ordinal] * ring.instances().size();
     return new Owner(
         Wording.shown(id), Paths.instance(status.name(), id), Wording.timesAverage(timesAverage));
   }

@@ -210,6 +210,20 @@ final class ShapesTest {
   }
 
   @Test
+  void preview() {
+    String path = "/api/v1/rings/default/preview";
+
+    assertThat(site.get(path + "?without=a").body())
+        .contains("\"added\":null")
+        .containsPattern("\\{\"id\":\"a\",\"now\":[0-9.]+,\"after\":0.0}");
+    assertThat(site.get(path + "?add=2").body()).contains("\"added\":{\"count\":2,");
+    assertThat(site.get(path + "?without=nobody").status()).isEqualTo(404);
+    for (String wrong : List.of("-1", "20001", "x", "", "99999999999")) {
+      assertThat(site.get(path + "?add=" + wrong).status()).as(wrong).isEqualTo(400);
+    }
+  }
+
+  @Test
   void leader() {
     assertThat(site.get("/api/v1/rings/default/leader").body())
         .isEqualTo(

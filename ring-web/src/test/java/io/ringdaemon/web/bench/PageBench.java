@@ -29,7 +29,7 @@ import java.util.zip.GZIPOutputStream;
  * What does a page of a ring of 2,000 instances with 512 tokens each cost the server, and what its
  * JSON? From the request to the whole answer, as text or in pieces: no socket, no compression.
  * Three are dead. Goals: the page 30 ms and 100 KB, JSON with all tokens 60 ms (dskit: 475 to 722
- * ms).
+ * ms), and any page or preview 200 ms.
  */
 public final class PageBench {
   private PageBench() {}
@@ -49,6 +49,7 @@ public final class PageBench {
             "/default/ring?key=hello",
             "/default/ring?instance=pod-0007",
             "/default/ring?ask=down",
+            "/default/ring?confirm=pod-0007",
             "/health",
             "/")) {
       measure(path, 200, () -> site.begin("GET", path, html, "").join());
@@ -57,7 +58,12 @@ public final class PageBench {
     for (String path : List.of("/default/ring", "/default/ring?tokens=false")) {
       measure("JSON " + path, 50, () -> site.begin("GET", path, json, "").join());
     }
-    for (String path : List.of("/api/v1/rings/default", "/api/v1/rings/default?tokens=true")) {
+    for (String path :
+        List.of(
+            "/api/v1/rings/default",
+            "/api/v1/rings/default?tokens=true",
+            "/api/v1/rings/default/preview?without=pod-0007",
+            "/api/v1/rings/default/preview?without=pod-0007&add=10")) {
       measure("JSON " + path, 50, () -> site.begin("GET", path, Map.of(), "").join());
     }
   }

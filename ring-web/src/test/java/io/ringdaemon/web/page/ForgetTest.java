@@ -108,7 +108,13 @@ final class ForgetTest {
 
     assertThat(question)
         .contains("b is the leader. Another instance will take over.")
-        .contains("keys (23.3%) move to a (23.3%).");
+        .contains("23.3% of the keys would move, to a (23.3%).")
+        .contains("Each key would have 1 owner instead of 2.");
+    assertThat(site.page("/ring?confirm=c").body())
+        .contains("No key would move", "Replicated reads and writes still count");
+    assertThat(site.page("/ring").body())
+        .contains("serves 0.0%, usually 23.3%", "serves 76.7%, usually 53.4%")
+        .doesNotContain("serves 23.3%");
     assertThat(site.page("/ring?confirm=a").body()).doesNotContain("is the leader");
   }
 
