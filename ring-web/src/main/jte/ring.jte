@@ -35,6 +35,7 @@ If an instance goes down, others handle its keys until it is back. Replicas are 
 <section aria-labelledby="events-title" data-key="events">
 <h2 id="events-title">Recent events</h2>
 @template.events(events = page.events())
+@if(!page.events().isEmpty())<p><a href="${page.action()}?events=all">Show and search all events</a></p>@endif
 </section>
 
 <details id="details">

@@ -95,7 +95,8 @@ public final class ApplicationRing {
     this.liveness = liveness;
     this.nextIndex = nextIndex;
     this.derived = new DerivedRingStore(world.loop(), name, store);
-    this.journal = new Journal(log);
+    this.journal = new Journal(world.now(), log);
+    journal.watch(world.now(), 0);
     this.follower = follow();
     this.ring = follower.watcher.ring();
     this.index = nextIndex.getAsLong();
@@ -187,7 +188,7 @@ public final class ApplicationRing {
   private void onRing(Ring next) {
     Ring before = ring;
     ring = next;
-    if (journal.add(InstanceChange.between(before, next), next.asOf())
+    if (journal.add(InstanceChange.between(before, next), before, next)
         || !next.version().equals(before.version())) {
       announce();
     }
@@ -257,6 +258,15 @@ public final class ApplicationRing {
   /** Adds an event to the journal. */
   public void note(String kind, String id, String text) {
     journal.add(new Event(world.now(), kind, id, text));
+  }
+
+  /** Records that {@code actor} has asked for a change of an instance. */
+  public void noteRequest(String kind, String id, String what, String actor) {
+    journal.add(Event.requested(world.now(), kind, id, what, actor));
+  }
+
+  public History history() {
+    return journal.history();
   }
 
   /** See {@link LeaderCommands#submit}. */

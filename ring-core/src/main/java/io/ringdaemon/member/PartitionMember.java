@@ -22,11 +22,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,7 +109,8 @@ public final class PartitionMember {
     this.keyHashComponent = AnnouncedHashes.partitionComponent(key);
     this.key = key;
     this.followsKeyHash = ownership.isEmpty();
-    this.journal = new Journal(log);
+    this.journal = new Journal(world.now(), log);
+    journal.watch(world.now(), 0);
     this.ring = PartitionRing.of(name, PartitionRingDesc.EMPTY, world.now(), keyHash);
     Key<PartitionRingDesc> at = new Key<>(key, PartitionRingCodec.INSTANCE);
     this.changes =
@@ -230,7 +233,19 @@ public final class PartitionMember {
   /** See {@link LeaderCommands#submit}. */
   public CompletionStage<Result<PartitionRingDesc>> change(
       PartitionChange change, String id, List<String> baseVersions, String actor) {
-    return changes.submit(change, id, baseVersions, actor);
+    return changes
+        .submit(change, id, baseVersions, actor)
+        .thenApply(result -> {
+          if (result.effect().isPresent()) {
+            journal.add(
+                Event.requested(world.now(), "change", "", "The partitions were changed", actor));
+          }
+          return result;
+        });
+  }
+
+  public History history() {
+    return journal.history();
   }
 
   private void onValue(PartitionRingDesc value) {
@@ -250,34 +265,46 @@ public final class PartitionMember {
   }
 
   private void compare(PartitionRing before, PartitionRing after) {
+    Map<Integer, Double> sharesBefore = before.shares();
+    Map<Integer, Double> sharesAfter = after.shares();
+    IntToDoubleFunction moved =
+        it -> Math.abs(sharesAfter.getOrDefault(it, 0.0) - sharesBefore.getOrDefault(it, 0.0));
     for (PartitionDesc partition : after.partitions()) {
-      Optional<PartitionDesc> old = before.partition(partition.number());
+      int number = partition.number();
+      Optional<PartitionDesc> old = before.partition(number);
+      if (old.isEmpty() && journal.isOld(partition.stateSince())) {
+        journal.found(world.now());
+        continue;
+      }
       if (old.filter(was -> was.state() == partition.state()).isEmpty()) {
-        note("partition", partition.number(), "is " + partition.state().word());
+        note("partition", number, "is " + partition.state().word(), moved.applyAsDouble(number));
       }
       if (old.map(PartitionDesc::locked).orElse(false) != partition.locked()) {
-        note("lock", partition.number(), partition.locked() ? "was locked" : "was unlocked");
+        note("lock", number, partition.locked() ? "was locked" : "was unlocked", 0);
       }
     }
     for (PartitionDesc old : before.partitions()) {
       if (after.partition(old.number()).isEmpty()) {
-        note("partition", old.number(), "was removed");
+        note("partition", old.number(), "was removed", moved.applyAsDouble(old.number()));
       }
     }
     for (OwnerDesc owner : after.desc().owners()) {
-      if (before.desc().owner(owner.owner()).filter(owner::samePartition).isEmpty()) {
-        note("owner", owner.partition(), "is owned by " + owner.instance());
+      Optional<OwnerDesc> old = before.desc().owner(owner.owner());
+      if (old.isEmpty() && journal.isOld(owner.updated())) {
+        journal.found(world.now());
+      } else if (old.filter(owner::samePartition).isEmpty()) {
+        note("owner", owner.partition(), "is owned by " + owner.instance(), 0);
       }
     }
     for (OwnerDesc old : before.desc().owners()) {
       if (after.desc().owner(old.owner()).filter(old::samePartition).isEmpty()) {
-        note("owner", old.partition(), "is no longer owned by " + old.instance());
+        note("owner", old.partition(), "is no longer owned by " + old.instance(), 0);
       }
     }
   }
 
-  private void note(String kind, int partition, String text) {
+  private void note(String kind, int partition, String text, double moved) {
     Instant now = world.now();
-    journal.add(new Event(now, kind, "partition " + partition, text));
+    journal.add(new Event(now, kind, "partition " + partition, text).withMoved(moved));
   }
 }

@@ -311,19 +311,18 @@ final class RingEditor implements CommandForwarder.Executor<Change, Effect> {
 
   /** Records who requested the change, which the ring itself doesn't show. */
   private void addEvents(Request<Change> request, Effect effect) {
-    String by = " by " + request.actor();
     switch (request.command()) {
       case Change.SetReadOnly(var id, var on) ->
-          addEvent("read-only", id, (on ? "was made read-only" : "was made writable") + by);
+          addEvent(request, "read-only", id, on ? "was made read-only" : "was made writable");
       case Change.Resign resign ->
-          addEvent("resign", resign.leaderId(), "was asked to step down" + by);
+          addEvent(request, "resign", resign.leaderId(), "was asked to step down");
       case Change.Forget _, Change.ForgetUnhealthy _ ->
-          effect.forgotten().forEach(id -> addEvent("forgotten", id, "was forgotten" + by));
+          effect.forgotten().forEach(id -> addEvent(request, "forgotten", id, "was forgotten"));
     }
   }
 
-  private void addEvent(String kind, String id, String text) {
-    journal.add(new Event(world.now(), kind, id, text));
+  private void addEvent(Request<Change> request, String kind, String id, String what) {
+    journal.add(Event.requested(world.now(), kind, id, what, request.actor()));
   }
 
   @Override

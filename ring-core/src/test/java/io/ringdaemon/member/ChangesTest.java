@@ -22,6 +22,7 @@ import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.ring.RingWatcher;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -87,7 +88,7 @@ class ChangesTest {
             watcher,
             watcher::ring,
             Liveness.unknown(),
-            new Journal(event -> {}),
+            new Journal(Instant.EPOCH, event -> {}),
             null,
             null);
     changes =

@@ -20,6 +20,7 @@ import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.ring.RingWatcher;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -88,7 +89,7 @@ class RingEditorTest {
               watcher,
               watcher::ring,
               mesh,
-              new Journal(event -> {}),
+              new Journal(Instant.EPOCH, event -> {}),
               null,
               null);
       node.after(

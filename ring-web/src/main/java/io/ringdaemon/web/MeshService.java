@@ -28,5 +28,5 @@ public interface MeshService {
   CompletionStage<Map<String, String>> join(List<String> addresses);
 
   /** Leaves all rings and the mesh. Completes when done. */
-  CompletionStage<Void> leave();
+  CompletionStage<Void> leave(String actor);
 }

@@ -29,7 +29,7 @@ import java.util.Optional;
  * @param store type of the store that holds it
  * @param gossipKey its key in the gossip store; empty if the ring isn't kept there
  * @param lastContact when this node last heard from the instances
- * @param events newest first, at most 50
+ * @param events newest first, at most 500
  * @param problems those that can't be seen from the other fields
  * @param own what has failed for this node's instance
  * @param usesReplicas whether its users want replicas. A ring of daemons shows that by a {@code
@@ -153,6 +153,13 @@ public record RingStatus(
    * @param kind one of joined, state, health, left, forgotten, returned, leader, conflict,
    *     settings-differ, step-down, hook, hook-failed
    * @param instance the instance concerned; empty if the event doesn't concern a single one
+   * @param moved the share of all keys that got another first owner by it, 0..1
+   * @param namesActor whether the text says who asked for it
    */
-  public record Event(Instant at, String kind, String instance, String text) {}
+  public record Event(
+      Instant at, String kind, String instance, String text, double moved, boolean namesActor) {
+    public Event(Instant at, String kind, String instance, String text) {
+      this(at, kind, instance, text, 0, false);
+    }
+  }
 }

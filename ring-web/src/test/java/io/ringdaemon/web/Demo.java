@@ -50,7 +50,13 @@ public final class Demo {
             .orElseThrow()
             .leadership(),
         List.of(
-            event(3, "health", "ring-3", "is down: its node stopped answering"),
+            new RingStatus.Event(
+                Views.NOW.minusSeconds(3),
+                "health",
+                "ring-3",
+                "is down: its node stopped answering",
+                0.31,
+                false),
             event(190, "leader", "ring-3", "became the leader (epoch 7)"),
             event(100_000, "joined", "ring-3", "joined")));
     service.voters = List.of();

@@ -443,7 +443,7 @@ public final class FakeService implements Service {
   }
 
   @Override
-  public CompletionStage<Void> leave() {
+  public CompletionStage<Void> leave(String actor) {
     left = true;
     return CompletableFuture.completedStage(null);
   }

@@ -5,6 +5,7 @@ import io.ringdaemon.daemon.config.PartitionRingConfig;
 import io.ringdaemon.daemon.node.NodeContext;
 import io.ringdaemon.daemon.runtime.PartitionRuntime;
 import io.ringdaemon.daemon.runtime.PartitionsFile;
+import io.ringdaemon.daemon.runtime.RingHistories;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.Stores;
@@ -81,25 +82,30 @@ final class ConfiguredRings {
 
   /** Reads the saved partitions, so it blocks. */
   Map<String, PartitionRuntime> startPartitionRings(
-      NodeContext node, Map<String, RingRuntime> rings) {
+      NodeContext node, Map<String, RingRuntime> rings, RingHistories histories) {
     Map<String, PartitionsFile> files = new LinkedHashMap<>();
     partitionPlaces.forEach((name, place) -> {
       if (Objects.requireNonNull(node.config().partitionRings().get(name)).register()) {
         files.put(name, new PartitionsFile(node, place));
       }
     });
-    return node.create(() -> partitionRings(node, rings, files));
+    return node.create(() -> partitionRings(node, rings, files, histories));
   }
 
   /** On the loop. */
   private Map<String, PartitionRuntime> partitionRings(
-      NodeContext node, Map<String, RingRuntime> rings, Map<String, PartitionsFile> files) {
+      NodeContext node,
+      Map<String, RingRuntime> rings,
+      Map<String, PartitionsFile> files,
+      RingHistories histories) {
     Map<String, PartitionRuntime> partitionRings = new LinkedHashMap<>();
     partitionPlaces.forEach((name, place) -> {
       PartitionRingConfig options =
           Objects.requireNonNull(node.config().partitionRings().get(name));
       RingMember instances = Objects.requireNonNull(rings.get(options.ring())).member();
-      partitionRings.put(name, new PartitionRuntime(node, place, options, instances));
+      var partitions = new PartitionRuntime(node, place, options, instances);
+      histories.follow(place, partitions.member().history());
+      partitionRings.put(name, partitions);
     });
     files.forEach((name, file) -> Objects.requireNonNull(partitionRings.get(name)).start(file));
     return partitionRings;

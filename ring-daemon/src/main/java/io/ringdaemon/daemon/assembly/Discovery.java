@@ -4,6 +4,7 @@ import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.config.RingConfig;
 import io.ringdaemon.daemon.node.NodeContext;
+import io.ringdaemon.daemon.runtime.RingHistories;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.Stores;
@@ -38,6 +39,7 @@ final class Discovery {
   private final Stores stores;
   private final Optional<StoreSearch> inStore;
   private final Daemon daemon;
+  private final RingHistories histories;
   private final Set<String> known = new HashSet<>(); // keys
   private final PeriodicTask search;
   private final Map<String, DiscoveredPartitions> partitions = new LinkedHashMap<>(); // by name
@@ -45,11 +47,17 @@ final class Discovery {
   private boolean limitReported;
 
   /** {@code inStore}: empty to search gossip. */
-  Discovery(NodeContext node, Stores stores, Optional<StoreSearch> inStore, Daemon daemon) {
+  Discovery(
+      NodeContext node,
+      Stores stores,
+      Optional<StoreSearch> inStore,
+      Daemon daemon,
+      RingHistories histories) {
     this.node = node;
     this.stores = stores;
     this.inStore = inStore;
     this.daemon = daemon;
+    this.histories = histories;
     node.config().rings().forEach((name, ring) -> known.add(ring.storeKey(name)));
     node.config().partitionRings().forEach((name, ring) -> known.add(ring.storeKey(name)));
     search = PeriodicTask.startOnBeat(node.world().loop(), INTERVAL, this::search);
@@ -116,6 +124,7 @@ final class Discovery {
           gossip.listenToReturns(
               back -> ring.member().removedAgain(back.key(), back.id(), back.peer()));
         });
+    histories.follow(ring.store(), ring.member().history());
     ring.member().start();
     daemon.add(name, ring);
     LOG.log(

@@ -9,6 +9,7 @@ import io.ringdaemon.daemon.console.ListCommand;
 import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.text.Printable;
+import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,8 +26,9 @@ import tools.jackson.databind.node.ObjectNode;
     description = {
       "Show recent events",
       "",
-      "Shows the last 50 events of each ring, newest first. Those of pools and",
-      "elections say which items or leaders have changed, and why."
+      "Shows the last 50 events of each ring, newest first, or up to 500 of the ring",
+      "that you name. MOVED is the share of the keys that got another owner. Events",
+      "of pools and elections say which items or leaders have changed, and why."
     },
     footer = {
       "",
@@ -42,6 +44,9 @@ public final class EventsCommand extends ListCommand {
 
   /** Without a name, of all pools and elections together. */
   private static final int MAX_OF_POOLS = 50;
+
+  /** Without a name. */
+  private static final int MAX_OF_EACH_RING = 50;
 
   private static final Comparator<ObjectNode> NEWEST_FIRST =
       Comparator.comparing((ObjectNode one) -> Instant.parse(Table.field(one, "at"))).reversed();
@@ -59,16 +64,21 @@ public final class EventsCommand extends ListCommand {
             .sorted(NEWEST_FIRST)
             .toList();
     boolean onlyRings = events.stream().allMatch(event -> KINDS.stream().noneMatch(event::has));
-    var table = new Table("TIME", onlyRings ? "RING" : "NAME", "INSTANCE", "EVENT");
+    var table = new Table("TIME", onlyRings ? "RING" : "NAME", "INSTANCE", "MOVED", "EVENT");
     events.forEach(event ->
         table.row(
             Table.field(event, "at"),
             Table.field(event, KINDS.stream().filter(event::has).findFirst().orElse("ring")),
             Table.field(event, "instanceId"),
+            moved(event.path("movedShare").asDouble(0)),
             Table.field(event, "text")));
     ObjectNode body = JsonTree.NODES.objectNode();
     body.putArray("events").addAll(events);
     return new Shown(body, table);
+  }
+
+  private static String moved(double share) {
+    return share == 0 ? "" : Wording.fine(share);
   }
 
   /** A ring, a pool and an election can have the same name. */
@@ -95,7 +105,9 @@ public final class EventsCommand extends ListCommand {
   private List<ObjectNode> all(DaemonClient daemon) {
     List<ObjectNode> events = new ArrayList<>();
     for (String ring : ringNames(daemon)) {
-      events.addAll(events(daemon.get(ringPath(ring) + "/events").orFail(), "ring", ring));
+      events(daemon.get(ringPath(ring) + "/events").orFail(), "ring", ring).stream()
+          .limit(MAX_OF_EACH_RING)
+          .forEach(events::add);
     }
     List<ObjectNode> ofPools = new ArrayList<>();
     for (String kind : KINDS) {

@@ -77,13 +77,14 @@ public final class ApplicationRings {
   private volatile Duration restartGrace;
 
   /** On the loop. Without gossip there are no such rings. */
-  public ApplicationRings(NodeContext node) {
+  public ApplicationRings(NodeContext node, RingHistories histories) {
     this.node = node;
     this.restartGrace = node.config().restartGrace();
     this.registrar = node.gossip().map(gossip -> registrar(node, gossip.store()));
     registrar.ifPresent(it -> {
       GossipKvStore store = node.gossip().orElseThrow().store();
       it.listen(this::add);
+      it.listen(histories::follow);
       store.listenToLiveness(it::refresh);
       store.listenToUnwatchedKeys(it::onKey);
     });
@@ -142,6 +143,8 @@ public final class ApplicationRings {
     Optional<Long> epochBefore = before.flatMap(Announced::leader).map(Leadership.Leader::epoch);
     now.flatMap(Announced::leader)
         .filter(leader -> !epochBefore.equals(Optional.of(leader.epoch())))
+        .filter(
+            leader -> leader.epoch() >= node.self().life()) // an epoch is the time of its election
         .ifPresent(leader ->
             ring.note(
                 "leader", leader.instanceId(), "is the leader, with epoch " + leader.epoch()));
@@ -158,7 +161,7 @@ public final class ApplicationRings {
     if (!terms.baseVersions().isEmpty() && !terms.baseVersions().contains(version)) {
       return CompletableFuture.completedFuture(Result.stale(version));
     }
-    ring.note("resign", resign.leaderId(), "was asked to step down by " + terms.actor());
+    ring.noteRequest("resign", resign.leaderId(), "was asked to step down", terms.actor());
     return leaders
         .orElseThrow()
         .resign(name, resign.epoch())
@@ -271,6 +274,15 @@ public final class ApplicationRings {
   /** On the loop. */
   public void drain(boolean on) {
     registrar.ifPresent(it -> it.drain(on));
+  }
+
+  /** Records that {@code actor} has asked for a change of this host's instances. On the loop. */
+  public void noteRequest(String kind, String what, String actor) {
+    for (Followed followed : rings.values()) {
+      followed.ring.ring().instances().stream()
+          .filter(it -> it.host().equals(node.self().name()))
+          .forEach(it -> followed.ring.noteRequest(kind, it.id(), what, actor));
+    }
   }
 
   /** See {@link Registrar#depart}. On the loop. */

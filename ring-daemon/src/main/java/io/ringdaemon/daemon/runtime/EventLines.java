@@ -26,10 +26,11 @@ final class EventLines {
         !instance.isEmpty() && !text.isEmpty() && Character.isLowerCase(text.charAt(0));
     LOG.log(
         WARNINGS.contains(event.kind()) ? Level.WARNING : isRepetition ? Level.DEBUG : Level.INFO,
-        "{0} event={1} ring={2}{3}",
+        "{0} event={1} ring={2}{3}{4}",
         Wording.stop(needsSubject ? instance + " " + text : text),
         event.kind(),
         ring,
-        instance.isEmpty() ? "" : " instance=" + instance);
+        instance.isEmpty() ? "" : " instance=" + instance,
+        event.moved() == 0 ? "" : " moved=" + Wording.fine(event.moved()));
   }
 }

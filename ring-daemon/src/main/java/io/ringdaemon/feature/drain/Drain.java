@@ -296,7 +296,7 @@ public final class Drain implements Feature, HostPlans.Source {
 
   private CompletionStage<Response> begin(Request request, Supplier<Snapshot> now) {
     if (!isSafe(request)) {
-      return inTurn(request.clientHasGone(), () -> drain(/* isSafe= */ false, now));
+      return inTurn(request.clientHasGone(), () -> drain(request, /* isSafe= */ false, now));
     }
     Duration length =
         request
@@ -322,19 +322,20 @@ public final class Drain implements Feature, HostPlans.Source {
                 .map(why -> Response.problem(409, why).now())
                 .orElseGet(() ->
                     safe.attempt(now, () -> impact(now), length)
-                        .thenCompose(wait -> drainUnless(wait, now))));
+                        .thenCompose(wait -> drainUnless(request, wait, now))));
   }
 
-  private CompletionStage<Response> drainUnless(Wait wait, Supplier<Snapshot> now) {
+  private CompletionStage<Response> drainUnless(
+      Request request, Wait wait, Supplier<Snapshot> now) {
     return wait.reasons().isEmpty()
-        ? drain(/* isSafe= */ true, now)
+        ? drain(request, /* isSafe= */ true, now)
         : status(List.of(), wait, now).now();
   }
 
-  private CompletionStage<Response> drain(boolean isSafe, Supplier<Snapshot> now) {
+  private CompletionStage<Response> drain(Request request, boolean isSafe, Supplier<Snapshot> now) {
     Drained next = state.afterDrain(isSafe, node.world().nanoTime());
     watch.onDrain(next);
-    return setAndSave(next, now);
+    return setAndSave(request, next, now);
   }
 
   /** A host that stays drained won't return soon, so no other host waits for it. */
@@ -351,7 +352,7 @@ public final class Drain implements Feature, HostPlans.Source {
                 : it.hostReturn.advance(/* isDrained= */ false, now))
         .orElse(CompletableFuture.completedFuture(null))
         .handle((done, failed) -> "") // tick() tries again
-        .thenCompose(any -> setAndSave(next, now));
+        .thenCompose(any -> setAndSave(request, next, now));
   }
 
   @Override
@@ -389,7 +390,13 @@ public final class Drain implements Feature, HostPlans.Source {
   }
 
   /** A broken disk is a reason to drain a host, so it is only a warning. */
-  private CompletionStage<Response> setAndSave(DrainState next, Supplier<Snapshot> now) {
+  private CompletionStage<Response> setAndSave(
+      Request request, DrainState next, Supplier<Snapshot> now) {
+    if ((next instanceof Drained) != (state instanceof Drained)) {
+      String what = next instanceof Drained ? "was drained" : "had its drain undone";
+      rings.values().forEach(ring -> ring.member().noteRequest("drain", what, request.actor()));
+      applications.noteRequest("drain", what, request.actor());
+    }
     set(next);
     return next.save(node.dataDir())
         .handle((saved, failed) ->

@@ -127,7 +127,7 @@ final class NodeApi {
   Response leave(Request request) {
     log.log(System.Logger.Level.INFO, "leaving: asked by " + request.actor());
     service
-        .leave()
+        .leave(request.actor())
         .whenComplete((done, failure) -> {
           if (failure != null) {
             log.log(System.Logger.Level.ERROR, "leaving failed", failure);

@@ -93,7 +93,12 @@ public record OverviewPage(
         members.stream().limit(MAX_MEMBERS).toList(),
         Math.max(0, members.size() - MAX_MEMBERS),
         data.rings().stream()
-            .flatMap(status -> RingPage.rows(status.name(), status.events(), node.now()).stream())
+            .flatMap(status ->
+                RingPage.rows(
+                    status.name(),
+                    status.events().stream().limit(RingPage.MAX_EVENTS).toList(),
+                    node.now())
+                    .stream())
             .sorted(Comparator.comparing((EventRow event) -> event.at().machine()).reversed())
             .limit(MAX_EVENTS)
             .toList());

@@ -177,7 +177,7 @@ public final class PageRoutes {
   }
 
   /**
-   * A ring. With {@code ?instance=} one of its instances; with {@code ?confirm=} (repeatable) or
+   * A ring. With {@code ?instance=} one of its instances; with {@code ?events=all} its history; with {@code ?confirm=} (repeatable) or
    * {@code ?ask=down} the confirmation page to forget instances.
    */
   public Response ringPage(Request request) {
@@ -196,6 +196,9 @@ public final class PageRoutes {
     }
     if (query.text("ask").equals("down")) {
       return forgetting.askDown();
+    }
+    if (query.has("events")) {
+      return Response.html(200, EventsPage.render(data, status, RingQuery.of(query).text()));
     }
     if (query.has("instance")) {
       String id = query.text("instance");

@@ -51,7 +51,7 @@ public record RingPage(
     Optional<Outcome> outcome,
     List<EventRow> events,
     List<Fact> details) {
-  private static final int MAX_EVENTS = 50;
+  static final int MAX_EVENTS = 50;
   private static final Duration SAME_EVENT = Duration.ofSeconds(2);
 
   /** The page that asks whether to forget an instance. */
@@ -65,8 +65,8 @@ public record RingPage(
   /** A voter; {@code node} is empty if it is unknown. {@code style} is the class of its status. */
   public record VoterRow(String node, String address, String status, String style, String note) {}
 
-  /** An event; {@code ring} is empty on the ring's own page. */
-  public record EventRow(When at, String ring, String instance, String text) {}
+  /** An event; {@code ring} is empty on the ring's own page, and {@code moved} if no key moved. */
+  public record EventRow(When at, String ring, String instance, String text, String moved) {}
 
   /** The query of its search and filters; empty if there are none. */
   public String filters() {
@@ -130,7 +130,8 @@ public record RingPage(
         details(status));
   }
 
-  static List<EventRow> rows(String ring, List<RingStatus.Event> events, Instant now) {
+  static List<EventRow> rows(String ring, List<RingStatus.Event> newestFirst, Instant now) {
+    List<RingStatus.Event> events = List.copyOf(newestFirst); // which computes each only once
     return events.stream()
         .filter(event -> events.stream().noneMatch(other -> saysMore(other, event)))
         .map(event ->
@@ -138,7 +139,8 @@ public record RingPage(
                 When.of(event.at(), now),
                 Wording.shown(ring),
                 Wording.shown(event.instance()),
-                Wording.sentence(event.text())))
+                Wording.sentence(event.text()),
+ event.moved() == 0 ? "" : Wording.fine(event.moved()) + " of the keys moved"))
         .toList();
   }
 
@@ -155,9 +157,7 @@ public record RingPage(
                   ? !same && (other.kind().equals("leader") || other.kind().equals("claim"))
                   : same && other.kind().equals("claim");
           case "forgotten" ->
-              same
-                  && other.kind().equals("forgotten")
-                  && other.text().length() > event.text().length();
+              same && other.kind().equals("forgotten") && other.namesActor() && !event.namesActor();
           default -> false;
         };
     return more && Duration.between(event.at(), other.at()).abs().compareTo(SAME_EVENT) < 0;

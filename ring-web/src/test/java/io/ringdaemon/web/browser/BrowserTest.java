@@ -61,6 +61,8 @@ final class BrowserTest {
               Map.entry("key-owners", "/default/ring?key=hello"),
               Map.entry("key-without-owners", "/few/ring?key=hello&operation=write"),
               Map.entry("instance", "/sick/ring?instance=ring-3"),
+              Map.entry("instance-leader", "/default/ring?instance=ring-1"),
+              Map.entry("events", "/sick/ring?events=all"),
               Map.entry("forget-living", "/sick/ring?confirm=ring-1"),
               Map.entry("forget-down", "/hundred/ring?ask=down"),
               Map.entry("members", "/memberlist"),
