@@ -6,6 +6,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.ProblemCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -175,9 +176,7 @@ final class InstanceCheck extends RingCheck {
             Level.NOTICE,
             "",
             names(found) + (single ? " is " : " are ") + moving.word() + ".",
-            ofApplications
-                ? effectOnApplications(moving)
-                : effect(moving, single ? "It" : "They", single ? "s" : ""),
+            ofApplications ? effectOnApplications(moving) : effect(moving, found),
             "");
       }
     }
@@ -193,6 +192,11 @@ final class InstanceCheck extends RingCheck {
     }
   }
 
+  private long secondsToObserve(Instance own) {
+    Duration observed = Duration.between(own.stateSince(), status.now());
+    return Math.max(1, status.observePeriod().minus(observed).toSeconds());
+  }
+
   private static String effectOnApplications(Status moving) {
     return switch (moving) {
       case RESTARTING -> "Only the daemon restarts. No key moves.";
@@ -201,13 +205,16 @@ final class InstanceCheck extends RingCheck {
     };
   }
 
-  private String effect(Status moving, String who, String ending) {
+  private String effect(Status moving, List<Instance> found) {
+    String who = found.size() == 1 ? "It" : "They";
+    String ending = found.size() == 1 ? "s" : "";
     if (onlyElects && moving != Status.JOINING) {
       return who + " can't lead meanwhile.";
     }
-    if (moving == Status.JOINING
-        && status.phase().isEmpty()) { // an observer doesn't know their period
-      return "%s start%s serving once ACTIVE.".formatted(who, ending);
+    // Each daemon knows only its own observe period.
+    if (moving == Status.JOINING && !found.stream().allMatch(status::speaksFor)) {
+      return "%s start%s serving once ACTIVE, after checking that no other instance claims the same tokens."
+          .formatted(who, ending);
     }
     return switch (moving) {
       case RESTARTING ->
@@ -216,8 +223,8 @@ final class InstanceCheck extends RingCheck {
       case LEAVING, READONLY ->
           "%s still serve%s reads. Writes go to other instances.".formatted(who, ending);
       case JOINING ->
-          "%s start%s serving in about %d s, after checking that no other instance claims the same tokens."
-              .formatted(who, ending, status.observePeriod().toSeconds());
+          "It starts serving in about %d s, after checking that no other instance claims the same tokens."
+              .formatted(secondsToObserve(found.getFirst()));
       default -> who + (ending.isEmpty() ? " have" : " has") + " no tokens yet.";
     };
   }

@@ -32,7 +32,7 @@ final class RingNotes {
         .ifPresent(leader -> notes.add(whyItLeads(status, leader) + confirmation(status)));
     if (status.phase().isPresent()) { // an observer doesn't know the period of the others
       notes.add(
-          "The observe period is %s (tokens_observe_period): a new instance waits that long for other claims to its tokens."
+          "This daemon's observe period is %s (tokens_observe_period): when it joins, it waits that long for other claims to its tokens."
               .formatted(GoDuration.print(status.observePeriod())));
     }
     if (status.isDiscovered() && !status.onlyElects()) {

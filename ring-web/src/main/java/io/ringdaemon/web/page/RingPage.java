@@ -140,7 +140,7 @@ public record RingPage(
                 Wording.shown(ring),
                 Wording.shown(event.instance()),
                 Wording.sentence(event.text()),
- event.moved() == 0 ? "" : Wording.fine(event.moved()) + " of the keys moved"))
+                event.moved() == 0 ? "" : Wording.fine(event.moved()) + " of the keys moved"))
         .toList();
   }
 
@@ -230,23 +230,29 @@ public record RingPage(
 
   private static Tile replicas(RingStatus status, Verdict verdict) {
     Replicas replicas = verdict.replicas();
+    boolean lacksQuorum = replicas.lost() > 0 && status.usesReplicas();
     String note;
     if (replicas.wanted() == 1) {
       note = status.isDiscovered() ? "assumed" : "keys aren't replicated";
-    } else if (replicas.lost() > 0 && replicas.lost() < 1) {
-      note =
-          "fewer than %d healthy for %s of keys"
-              .formatted(replicas.needed(), Wording.percent(replicas.lost()));
-    } else if (replicas.fewest() < replicas.wanted()) {
-      note = replicas.fewest() + " healthy";
+    } else if (!replicas.lookups()) {
+      note = "none healthy";
     } else {
-      note = "all healthy";
+      // Lookups skip the instances that are down. Replicated writes don't, and can lack a quorum.
+      int owners =
+          status.ring().tokenCount() == 0 ? replicas.wanted() : status.ring().liveOwners(0).size();
+      note =
+          (owners < replicas.wanted() ? "each key has only " : "each key has ")
+              + Wording.count(owners, "healthy owner", "healthy owners");
+      if (lacksQuorum) {
+        note +=
+            "; replicated writes fail for %s of keys".formatted(Wording.percent(replicas.lost()));
+      }
     }
     return new Tile(
         "Replicas per key",
         Integer.toString(replicas.wanted()),
         note,
-        replicas.lost() > 0 && verdict.alarm().length() > 0 ? "alarm" : "");
+        (lacksQuorum || !replicas.lookups()) && !verdict.alarm().isEmpty() ? "alarm" : "");
   }
 
   private static List<Fact> details(RingStatus status) {
