@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
 
 /** The page of a pool, and those of its workers and items. Only operators see data and errors. */
 final class PoolPage {
@@ -206,11 +207,11 @@ final class PoolPage {
             .link(
                 "Former worker",
                 this::formerId,
-                it -> terms.last(it.name()).map(term -> term.cause().word()).orElse(""),
+                it -> formerTerm(it).map(term -> term.cause().word()).orElse(""),
                 it -> workerHref(formerId(it)))
             .number("Restarts", ItemView::restarts)
             .warnIf(it -> it.status().level() == Level.WARNING)
-            .searchAlso(it -> terms.last(it.name()).map(Term::host).orElse(""));
+            .searchAlso(this::formerWorkers);
     PlacementView placement = pool.placement();
     if (placement.hasWeights()) {
       table.figure("Weight", it -> placement.weight(it.name()).map(PoolPage::weight).orElse(""));
@@ -223,7 +224,22 @@ final class PoolPage {
   }
 
   private String formerId(ItemView item) {
-    return terms.last(item.name()).map(Term::worker).orElse("");
+    return formerTerm(item).map(Term::worker).orElse("");
+  }
+
+  /** The last term of another worker than the present one, or else the last term of all. */
+  private Optional<Term> formerTerm(ItemView item) {
+    return pool.formerTerms(item.name()).stream()
+        .filter(term -> !term.worker().equals(workerId(item)))
+        .findFirst()
+        .or(() -> terms.last(item.name()));
+  }
+
+  /** With their hosts. */
+  private String formerWorkers(ItemView item) {
+    return pool.formerTerms(item.name()).stream()
+        .map(term -> term.worker() + " " + term.host())
+        .collect(Collectors.joining("\n"));
   }
 
   private String workerHref(String id) {
