@@ -1,2 +1,2 @@
 @param String href
-@if(!href.isEmpty()) <a href="${href}">See where and why</a>@endif
+<%-- On a line of its own, because the text before it can end with a command. --%>@if(!href.isEmpty()) <a class="details" href="${href}">See where and why</a>@endif

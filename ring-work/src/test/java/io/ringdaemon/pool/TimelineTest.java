@@ -272,7 +272,7 @@ class TimelineTest {
         .first()
         .asString()
         .matches(
-            "failed: items taken 100 times since .* from b on host-b, last rtsp://admin:.{3}@door");
+            "failed: an item was taken from b on host-b 100 times in \\d+ (s|min), most recently the item rtsp://admin:.{3}@door");
     assertThat(pool.record().getEvents().toStringUtf8()).doesNotContain("hunter2");
     assertThat(terms().get(camera)).hasSize(20);
 

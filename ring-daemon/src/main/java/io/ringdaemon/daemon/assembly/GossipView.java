@@ -44,7 +44,11 @@ final class GossipView {
   private GossipView() {}
 
   static List<KeyStatus> keys(GossipKvStore store) {
-    return store.keyValues().stream().map(GossipView::key).toList();
+    // A key that nobody has written has an empty value until gossip drops it, within seconds.
+    return store.keyValues().stream()
+        .filter(it -> it.generation() > 0 || !it.value().content().isEmpty())
+        .map(GossipView::key)
+        .toList();
   }
 
   private static <V extends Mergeable<V>> KeyStatus key(Replica.KeyValue<V> keyValue) {

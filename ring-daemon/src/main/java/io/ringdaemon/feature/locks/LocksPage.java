@@ -130,9 +130,24 @@ record LocksPage(DaemonState state, LockService locks) {
             it -> it.session.deletes() ? "deleted at its end" : "")
         .time("Created", now, it -> Instant.ofEpochMilli(it.session.createIndex() / 1_000))
         .text("TTL", it -> unlessZero(it.session.ttl()))
-        .text("Time left", it -> unlessZero(locks.timeLeft(it.id)), it -> "up to twice the TTL")
+        .text("Time left", this::timeLeft, this::aboutTimeLeft)
         .searchAlso(it -> String.join("\n", keys.apply(it)))
         .actions(it -> List.of(destruction(it, keys.apply(it))));
+  }
+
+  private String timeLeft(Client client) {
+    if (client.session.ttl().isZero()) {
+      return "No limit";
+    }
+    Duration left = locks.timeLeft(client.id);
+    return left.isZero() ? "Not known here" : Wording.age(left);
+  }
+
+  private String aboutTimeLeft(Client client) {
+    if (client.session.ttl().isZero()) {
+      return "it has no TTL";
+    }
+    return locks.timeLeft(client.id).isZero() ? "only the leader counts it" : "up to twice the TTL";
   }
 
   private static Table.Action destruction(Client client, List<String> keys) {

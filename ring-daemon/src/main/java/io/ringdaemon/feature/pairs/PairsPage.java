@@ -92,8 +92,8 @@ record PairsPage(PairSource source) {
             .number("Changes", ClusterStatus::changes)
             .text(
                 "Standby",
-                ClusterStatus::standby,
-                it -> it.standby().isEmpty() ? "" : When.relative(it.standbySeen()))
+                it -> it.standby().isEmpty() ? "None seen here" : it.standby(),
+                it -> it.standby().isEmpty() ? "only a daemon that gets its samples sees it" : When.relative(it.standbySeen()))
             .number("Dropped here", ClusterStatus::duplicates)
             .warnIf(it -> arrivals.apply(it) == Arrivals.SILENT)
             .actions(it -> status.elsewhere() ? List.of() : actions(it));

@@ -31,7 +31,8 @@ class LocksPageTest {
         .isEqualTo("true");
 
     assertThat(site.page("/locks").body())
-        .contains("job/leader", "&lt;b&gt;worker", "aria-current", "1 lock is held.");
+        .contains(
+            "job/leader", "&lt;b&gt;worker", "aria-current", "1 lock is held.", "it has no TTL");
     assertThat(site.page("/locks?q=" + session).body())
         .containsSubsequence("id=\"keys\"", "job/leader", "id=\"sessions\"");
     assertThat(site.page("/locks?q=job/leader").body())

@@ -26,6 +26,8 @@ class PairsPageTest {
     assertThat(site.page("/ha").body())
         .contains("(1 silent) Prometheus pairs", "No samples arrive from test.")
         .contains("<bdi>prod</bdi>", "Elect <bdi>b</bdi>", "7,000")
+        .contains("only a daemon that gets its samples sees it")
+        .containsOnlyOnce("Elect forwards the samples")
         .as("a field, where this daemon knows no standby")
         .containsOnlyOnce("<input name=\"elect\"");
     assertThat(site.page("/ha?q=PROD").body()).contains("t/prod").doesNotContain("t/test");

@@ -57,9 +57,37 @@ public record HealthPage(
                     part.area,
                     part.name,
                     part.href,
-                    part.findings.stream().filter(it -> !outage.explains(it)).toList()))
+                    part.findings.stream()
+                        .filter(it -> !outage.explains(it))
+                        .map(it -> isInBanner(part, it, problems) ? brief(it) : it)
+                        .toList()))
             .filter(part -> !part.findings.isEmpty())
             .toList());
+  }
+
+  private static boolean isInBanner(Part part, Finding finding, List<Problem> problems) {
+    return !problems.isEmpty()
+        && problems.getFirst().part.name.equals(part.name)
+        && problems.getFirst().finding.equals(finding);
+  }
+
+  /**
+   * Without the sentences that the banner has. It keeps the command and the link, which that lacks.
+   */
+  private static Finding brief(Finding it) {
+    return new Finding(
+        it.code(),
+        it.level(),
+        it.subject(),
+        it.tag(),
+        it.headline(),
+        "See the top of this page.",
+        "",
+        it.forget(),
+        it.command(),
+        it.hosts(),
+        it.reporting(),
+        it.details());
   }
 
   /**

@@ -100,7 +100,7 @@ final class FirstUseTest {
       })
   void thePageSaysWhyTheLeaderLeads(Policy policy, String line, String reason) {
     assertThat(site(electing(line, policy)).page("/ring").body())
-        .contains("a leads because " + reason, "The observe period is 5s");
+        .contains("a leads because " + reason, "observe period is 5s");
   }
 
   @ParameterizedTest

@@ -6,7 +6,6 @@ import io.ringdaemon.text.Printable;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -159,7 +158,7 @@ public record PoolEvent(PoolEventRecord stored) {
   /** One line. The cause comes first, because a terminal cuts off the end. */
   public String text() {
     String cause = storedCause().word();
-    String times = number(count()) + " times since " + since().truncatedTo(ChronoUnit.SECONDS);
+    String times = number(count()) + " times in " + length();
     String latest = workers().isEmpty() ? "" : workers().getFirst();
     return Printable.text(
         switch (kind()) {
@@ -173,19 +172,30 @@ public record PoolEvent(PoolEventRecord stored) {
           case JOINED -> who() + " joined";
           case RELEASED ->
               stored.getAgain()
-                  ? "%s: items taken %s from %s, last %s"
-                      .formatted(cause, times, who(), stored.getItem())
+                  ? "%s: an item was taken from %s %s, most recently the item %s"
+                      .formatted(cause, who(), times, stored.getItem())
                   : "%s: %s taken from %s".formatted(cause, items(), who());
           case ELECTED ->
               count() == 1
                   ? "%s became the leader (epoch %s)".formatted(who(), stored.getLast())
-                  : "a leader was elected %s, last %s (epoch %s)"
+                  : "a leader was elected %s, most recently %s (epoch %s)"
                       .formatted(times, latest, stored.getLast());
           case ENDED ->
               count() == 1
                   ? "%s: the term of %s ended".formatted(cause, who())
-                  : "%s: a term ended %s, last that of %s".formatted(cause, times, latest);
+                  : "%s: a term ended %s, most recently that of %s".formatted(cause, times, latest);
         });
+  }
+
+  /** From the first to the last of the events that this one sums up, rounded up. */
+  private String length() {
+    long seconds = Math.max(1, Math.ceilDiv(Duration.between(since(), at()).toMillis(), 1_000));
+    if (seconds < 120) {
+      return seconds + " s";
+    }
+    return seconds < 2 * 3_600
+        ? Math.ceilDiv(seconds, 60) + " min"
+        : Math.ceilDiv(seconds, 3_600) + " h";
   }
 
   private static String change(long count, String how, List<String> first) {
