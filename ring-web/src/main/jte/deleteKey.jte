@@ -1,7 +1,7 @@
 @import io.ringdaemon.web.page.DeleteKeyPage
 @param DeleteKeyPage page
 @template.layout(frame = page.frame(), content = @`
-<h1>Delete <bdi>${page.name()}</bdi>?</h1>
+<h1 tabindex="-1" autofocus>Delete <bdi>${page.name()}</bdi>?</h1>
 <section class="verdict warning">
 <p class="what"><span class="sign" aria-hidden="true">▲</span> This deletes the key and its ${page.entries()} ${page.entries() == 1 ? "entry" : "entries"} on every node.</p>
 <p>${page.effect()}</p>

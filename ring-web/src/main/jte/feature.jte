@@ -1,3 +1,4 @@
+@import io.ringdaemon.web.page.Table
 @import io.ringdaemon.web.page.Timeline
 @import io.ringdaemon.web.page.FeaturePage
 @import io.ringdaemon.web.health.Wording
@@ -13,7 +14,7 @@
 @template.headline(finding = first)
 @template.advice(finding = first, details = view.details(first))
 @if(!view.actions().isEmpty() && !mayChange)@template.signIn(purpose = "make changes")
-@elseif(!view.actions().isEmpty())<div class="act">@template.buttons(actions = view.actions(), address = view.shown(), size = "")</div>@endif
+@elseif(!view.actions().isEmpty())<div class="act">@template.buttons(actions = view.actions(), address = view.shown(), size = "")<span>${Table.Action.effects(view.actions().stream())}</span></div>@endif
 @if(findings.size() > 1)<ul class="findings">@for(var other : findings.subList(1, findings.size()))@template.finding(finding = other, details = view.details(other))@endfor</ul>@endif
 </section>
 @endif
@@ -63,6 +64,7 @@
 @endfor
 </tbody>
 </table>
+@if(actions && !table.effects().isEmpty())<p class="sub ${brief ? "beside-buttons" : ""}">${table.effects()}</p>@endif
 @if(table.hasActions() && !mayChange)@template.signIn(purpose = "make changes")@endif
 @if(table.pages().isPresent())
 !{var pages = table.pages().get();}

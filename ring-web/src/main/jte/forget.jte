@@ -1,7 +1,7 @@
 @import io.ringdaemon.web.page.ForgetPage
 @param ForgetPage page
 @template.layout(frame = page.frame(), content = @`
-<h1><bdi>${page.heading()}</bdi></h1>
+<h1 tabindex="-1" autofocus><bdi>${page.heading()}</bdi></h1>
 <section class="verdict warning">
 <p class="what"><span class="sign" aria-hidden="true">▲</span> <bdi>${page.what()}</bdi></p>
 @for(var effect : page.effects())

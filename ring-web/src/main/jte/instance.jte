@@ -1,6 +1,6 @@
 @import io.ringdaemon.web.page.InstancePage
 @param InstancePage page
-@template.layout(frame = page.frame(), content = @`
+@template.layout(frame = page.frame(), outcome = page.outcome(), content = @`
 <div class="title"><h1><bdi>${page.row().name()}</bdi></h1><p>An instance of the ring <a href="${page.action()}"><bdi>${page.ring()}</bdi></a></p></div>
 <section class="verdict ${page.row().style()}" data-key="verdict" aria-label="Health">
 <p class="what"><span class="sign" aria-hidden="true">${page.level().sign()}</span> <bdi>${page.what()}</bdi></p>
@@ -9,12 +9,20 @@
 @endif
 @if(!page.keys().isEmpty())<p><bdi>${page.keys()}</bdi></p>@endif
 @if(page.mayChange())
-<form method="post" action="${page.action()}" class="act">
-<a class="button ${page.row().down() ? "danger" : ""}" href="${page.row().confirm()}">Forget…</a>
+<p class="act"><a class="button ${page.row().down() ? "danger" : ""}" href="${page.row().confirm()}">Forget…</a> <span>Removes it from the ring. The next page asks first.</span></p>
+<form method="post" action="${page.row().href()}" class="act">
+<input type="hidden" name="from" value="page">
 <input type="hidden" name="on" value="${!page.row().readOnly()}">
-<button name="readOnly" value="${page.row().id()}" title="A read-only instance gets no new tenants in shuffle shards. Its keys don't change.">${page.row().readOnly() ? "End read-only" : "Make read-only"}</button>
-@if(page.row().leader())<button name="resign" value="${page.row().id()}" title="Another instance takes over. This one can lead again after a few seconds.">Step down</button>@endif
+<button name="readOnly" value="${page.row().id()}">${page.row().readOnly() ? "End read-only" : "Make read-only"}</button>
+<span>A read-only instance gets no new tenants in shuffle shards. Its keys don't change.</span>
 </form>
+@if(page.row().leader())
+<form method="post" action="${page.row().href()}" class="act">
+<input type="hidden" name="from" value="page">
+<button name="resign" value="${page.row().id()}">Step down</button>
+<span>Another instance takes the lead. This one can lead again after a few seconds.</span>
+</form>
+@endif
 @else
 @template.signIn(purpose = "forget or change it")
 @endif

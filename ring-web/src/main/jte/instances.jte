@@ -70,6 +70,7 @@
 @endfor
 </tbody>
 </table>
+@if(page.mayChange() && table.rows().stream().anyMatch(it -> it.down()))<p class="sub">Forget removes an instance from the ring on every node. If its host returns, it joins again.</p>@endif
 @if(select)<p><button name="ask" value="selected">Forget selected…</button></p>@endif
 </form>
 @if(table.found() > table.rows().size())

@@ -24,7 +24,7 @@ still read, until nobody needs its data any more.</p>
 @if(page.question().isPresent())
 !{var question = page.question().get();}
 <section aria-labelledby="question-title">
-<h2 id="question-title">${question.what()}</h2>
+<h2 id="question-title" tabindex="-1" autofocus>${question.what()}</h2>
 @for(var effect : question.effects())
 <p><bdi>${effect}</bdi></p>
 @endfor
@@ -65,6 +65,7 @@ still read, until nobody needs its data any more.</p>
 @endfor
 </tbody>
 </table>
+@if(page.mayChange())<p class="sub">The state of a locked partition can't be changed until it is unlocked, not even by its owners.</p>@endif
 @if(!page.mayChange())@template.signIn(purpose = "change partitions")@endif
 @if(page.clustersKeys())
 <p>These shares only hold for keys that look random. With <code>key_hash: fnv1a</code>, keys that differ only at the end, such as tenant-001 to tenant-100, nearly all go to one partition.

@@ -3,7 +3,7 @@
 @param FeatureRoutes.Question question
 !{var action = question.action();}
 @template.layout(frame = question.frame(), content = @`
-<h1><bdi>${question.frame().heading()}</bdi></h1>
+<h1 tabindex="-1" autofocus><bdi>${question.frame().heading()}</bdi></h1>
 <section class="verdict warning" aria-label="What is lost">
 <p class="what"><span class="sign" aria-hidden="true">▲</span> <bdi>${Wording.sentence(action.losses().get(0))}</bdi></p>
 @for(var loss : action.losses().subList(1, action.losses().size()))<p><bdi>${Wording.sentence(loss)}</bdi></p>@endfor

@@ -130,7 +130,8 @@ public final class ExampleFeature implements Feature {
 
   private static List<Table.Action> actions(String name) {
     return List.of(
-        new Table.Action("Move to", "b", Map.of("move", name)),
+        new Table.Action("Move to", "b", Map.of("move", name))
+            .doing("Move takes a thing to another place."),
         new Table.Action("Remove", name, Map.of("remove", name)).losing(name + " is lost."));
   }
 

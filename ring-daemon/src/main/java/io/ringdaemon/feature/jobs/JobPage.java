@@ -269,10 +269,12 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
 
   static List<Table.Action> actions(JobView job) {
     if (!job.job().getPaused()) {
-      return List.of(action("Pause", job));
+      return List.of(
+          action("Pause", job)
+              .doing("Pause stops a service, and starts no further run of a cron job."));
     }
     return List.of(
-        action("Resume", job),
+        action("Resume", job).doing("Resume lets a paused job run again."),
         action("Remove", job)
             .losing(
                 "This deletes the history of %s, with %s."

@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 record PairsPage(PairSource source) {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
 
+  private static final String ELECTING =
+      "Elect forwards the samples of that replica from now on, and drops those of the other.";
+
   /** What is known of the samples of an elected replica. */
   private enum Arrivals {
     ARRIVING("arriving", Level.WELL),
@@ -93,7 +96,10 @@ record PairsPage(PairSource source) {
             .text(
                 "Standby",
                 it -> it.standby().isEmpty() ? "None seen here" : it.standby(),
-                it -> it.standby().isEmpty() ? "only a daemon that gets its samples sees it" : When.relative(it.standbySeen()))
+                it ->
+                    it.standby().isEmpty()
+                        ? "only a daemon that gets its samples sees it"
+                        : When.relative(it.standbySeen()))
             .number("Dropped here", ClusterStatus::duplicates)
             .warnIf(it -> arrivals.apply(it) == Arrivals.SILENT)
             .actions(it -> status.elsewhere() ? List.of() : actions(it));
@@ -141,7 +147,9 @@ record PairsPage(PairSource source) {
   private static List<Table.Action> actions(ClusterStatus cluster) {
     String key = cluster.id().key();
     String standby = cluster.standby();
-    var elect = new Table.Action("Elect", standby, Map.of("cluster", key, "elect", standby));
+    var elect =
+        new Table.Action("Elect", standby, Map.of("cluster", key, "elect", standby))
+            .doing(ELECTING);
     var forget =
         new Table.Action("Forget", key, Map.of("cluster", key, "forget", "true"))
             .losing(
@@ -149,7 +157,8 @@ record PairsPage(PairSource source) {
                     .formatted(key, cluster.replica()),
                 "If the pair still runs, the replica that sends next is elected. That can lose or double some samples.");
     // A daemon knows the standby only from the samples that it has dropped itself.
-    var byName = new Table.Action("Elect", "Replica", Map.of("cluster", key), List.of(), "elect");
+    var byName =
+        new Table.Action("Elect", "Replica", Map.of("cluster", key), ELECTING, List.of(), "elect");
     return List.of(standby.isEmpty() ? byName : elect, forget);
   }
 

@@ -1,14 +1,14 @@
 package io.ringdaemon.web.page;
 
-import io.ringdaemon.web.health.PreviewWording;
-import io.ringdaemon.ring.Preview;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.Registrant;
 import io.ringdaemon.ring.Instance;
+import io.ringdaemon.ring.Preview;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.token.Tokens;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.health.PreviewWording;
 import io.ringdaemon.web.health.Status;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * An instance: its health, what it reports about itself, the keys it owns, and its events.
@@ -29,6 +30,7 @@ import java.util.Map;
  */
 public record InstancePage(
     Frame frame,
+    Optional<Outcome> outcome,
     String ring,
     String action,
     InstanceRow row,
@@ -48,11 +50,12 @@ public record InstancePage(
   /** Keys from {@code start} to {@code end}, the token that owns them, and their share. */
   public record Range(String start, String end, String token, String share) {}
 
-  static String render(PageData data, RingStatus status, Instance one) {
-    return Templates.render(data, "instance", of(data, status, one));
+  static String render(PageData data, RingStatus status, Instance one, Optional<Outcome> outcome) {
+    return Templates.render(data, "instance", of(data, status, one, outcome));
   }
 
-  static InstancePage of(PageData data, RingStatus status, Instance one) {
+  static InstancePage of(
+      PageData data, RingStatus status, Instance one, Optional<Outcome> outcome) {
     List<Ring.Arc> arcs = status.ring().arcs(one.id());
     InstanceRow row = InstanceRow.in(status).apply(one);
     String node = one.desc().origin().node().name();
@@ -61,6 +64,7 @@ public record InstancePage(
         Frame.of(data, Paths.ring(status.name()), row.name(), alarm)
             .following(status)
             .at(Paths.instance(status.name(), one.id())),
+        outcome,
         Wording.shown(status.name()),
         Paths.ring(status.name()),
         row,

@@ -19,8 +19,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** The pages, and the forms on them. A form leads back to its own page. */
 public final class PageRoutes {
@@ -177,8 +179,9 @@ public final class PageRoutes {
   }
 
   /**
-   * A ring. With {@code ?instance=} one of its instances; with {@code ?events=all} its history; with {@code ?confirm=} (repeatable) or
-   * {@code ?ask=down} the confirmation page to forget instances.
+   * A ring. With {@code ?instance=} one of its instances; with {@code ?events=all} its history;
+   * with {@code ?confirm=} (repeatable) or {@code ?ask=down} the confirmation page to forget
+   * instances.
    */
   public Response ringPage(Request request) {
     PageData data = data(request);
@@ -205,7 +208,10 @@ public final class PageRoutes {
       return status
           .ring()
           .instance(id)
-          .map(one -> Response.html(200, InstancePage.render(data, status, one)))
+          .map(one ->
+              Response.html(
+                  200,
+                  InstancePage.render(data, status, one, outcomes.shown(request, data.snapshot()))))
           .orElseThrow(() -> Forgetting.notThere(status.name(), List.of(id)));
     }
     return Response.html(
@@ -231,12 +237,21 @@ public final class PageRoutes {
               .filter(leader -> leader.instanceId().equals(id))
               .orElseThrow(() -> new HttpProblem(409, Wording.shown(id) + " isn't the leader now"))
               .epoch();
-      return change(request, status, new Change.Resign(id, epoch), id);
+      String ring = status.name();
+      return change(
+          request,
+          status,
+          new Change.Resign(id, epoch),
+          id,
+          now -> resigned(id, epoch, now.ring(ring)));
     }
     if (form.has("readOnly")) {
       String id = form.text("readOnly");
       boolean on = form.text("on").equals("true");
-      return change(request, status, new Change.SetReadOnly(id, on), id);
+      Outcome outcome =
+          Outcome.done(
+              Wording.shown(id) + (on ? " is read-only now." : " is no longer read-only."));
+      return change(request, status, new Change.SetReadOnly(id, on), id, any -> outcome);
     }
     return new Forgetting(service, outcomes, data, status).submit(request);
   }
@@ -272,7 +287,11 @@ public final class PageRoutes {
   }
 
   private CompletionStage<Response> change(
-      Request request, RingStatus status, Change change, String id) {
+      Request request,
+      RingStatus status,
+      Change change,
+      String id,
+      Function<Snapshot, Outcome> outcome) {
     if (!status.ring().hasInstance(id)) {
       throw Forgetting.notThere(status.name(), List.of(id));
     }
@@ -280,7 +299,25 @@ public final class PageRoutes {
         .change(status.name(), change, Changes.Terms.of(request.actor() + " on the ring page"))
         .thenApply(PageRoutes::done)
         .thenApply(done ->
-            Response.empty(302).with("Location", "ring?instance=" + PercentEncoding.encode(id)));
+            Outcomes.isFromPage(request)
+                ? outcomes.answer(request, status.now(), outcome)
+                : Response.empty(302)
+                    .with("Location", "ring?instance=" + PercentEncoding.encode(id)));
+  }
+
+  /**
+   * It is worded anew for each update of the page, so it names the next leader once there is one.
+   */
+  private static Outcome resigned(String id, long epoch, Optional<RingStatus> ring) {
+    String next =
+        ring.flatMap(RingStatus::leader)
+            .filter(leader -> leader.epoch() != epoch || !leader.instanceId().equals(id))
+            .map(leader ->
+                leader.instanceId().equals(id)
+                    ? "It was elected again."
+                    : Wording.shown(leader.instanceId()) + " is the leader now.")
+            .orElse("The next leader isn't known yet.");
+    return Outcome.done(Wording.shown(id) + " was asked to step down. " + next);
   }
 
   /** What a change did. Fails if it wasn't made, with 504 if it may have been. */

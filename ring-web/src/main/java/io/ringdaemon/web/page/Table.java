@@ -17,6 +17,7 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -62,22 +63,44 @@ public final class Table<T> {
   /**
    * A button that posts {@code fields} to its page; {@code object} says what it acts on.
    *
+   * @param effect what it does, as a sentence that the page shows near the button. It is empty if a
+   *     page asks first
    * @param losses what it destroys, in sentences. If there are any, a page asks first
    * @param input the name of a field into which the user types the object; empty if there is none
    */
   public record Action(
-      String verb, String object, Map<String, String> fields, List<String> losses, String input) {
+      String verb,
+      String object,
+      Map<String, String> fields,
+      String effect,
+      List<String> losses,
+      String input) {
     /** The fields are sorted, so that each process renders the same page. */
     public Action {
       fields = new TreeMap<>(fields);
     }
 
+    /** It needs either {@link #doing} or {@link #losing}. */
     public Action(String verb, String object, Map<String, String> fields) {
-      this(verb, object, fields, List.of(), "");
+      this(verb, object, fields, "", List.of(), "");
+    }
+
+    /** Rows share the sentence, so it shouldn't name the object. */
+    public Action doing(String sentence) {
+      return new Action(verb, object, fields, sentence, losses, input);
     }
 
     public Action losing(String... sentences) {
-      return new Action(verb, object, fields, List.of(sentences), input);
+      return new Action(verb, object, fields, "", List.of(sentences), input);
+    }
+
+    /** What some buttons do, each sentence once. */
+    public static String effects(Stream<Action> actions) {
+      return actions
+          .map(Action::effect)
+          .filter(it -> !it.isEmpty())
+          .distinct()
+          .collect(Collectors.joining(" "));
     }
 
     public boolean asksFirst() {
@@ -108,6 +131,11 @@ public final class Table<T> {
       Optional<Pages> pages) {
     public boolean hasActions() {
       return rows.stream().anyMatch(row -> !row.actions.isEmpty());
+    }
+
+    /** What the buttons of its rows do. */
+    public String effects() {
+      return Action.effects(rows.stream().flatMap(row -> row.actions.stream()));
     }
 
     /** Whether a phone shows only name, status and gauge, because each row links to the rest. */

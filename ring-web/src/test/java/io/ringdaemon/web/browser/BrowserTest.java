@@ -10,6 +10,7 @@ import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import io.ringdaemon.Sample;
 import io.ringdaemon.ring.Instance;
+import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.Demo;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Views;
@@ -457,6 +458,26 @@ final class BrowserTest {
     assertThat(page.locator("main")).containsText("ring-3 is down.");
     page.locator("h2 a", new Page.LocatorOptions().setHasText("Ring sick")).click();
     assertThat(page).hasURL(base + "/sick/ring");
+    page.context().close();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"WIDE", "PHONE"})
+  void theButtonsOfAnInstanceSayWhatTheyDoAndWhatTheyHaveDone(Mode mode) {
+    Page page = open(mode, "/default/ring?instance=ring-1");
+    assertThat(page.getByText("Another instance takes the lead.")).isVisible();
+
+    page.getByText("Make read-only").press("Enter");
+    assertThat(page.locator(".outcome")).containsText("ring-1 is read-only now.");
+    assertThat(page.locator("form:has(button[name=readOnly])")).isFocused();
+
+    page.getByText("Step down", new Page.GetByTextOptions().setExact(true)).press("Enter");
+    assertThat(page.locator(".outcome")).containsText("ring-1 was asked to step down.");
+    assertThat(page.locator("main :focus")).hasCount(1);
+    Ring ring = service.ring("default").orElseThrow().ring();
+    service.with(ring, "ring-2");
+    assertThat(page.locator(".outcome")).containsText("ring-2 is the leader now.");
+    Chromium.shoot(page, "stepped-down-" + mode);
     page.context().close();
   }
 }

@@ -171,7 +171,7 @@ final class LiveUpdateTest {
   @ParameterizedTest
   @EnumSource(names = {"WIDE", "PHONE", "NO_SCRIPT"})
   void whatDestroysAsksFirstAndSaysWhatHappened(Mode mode) {
-    open(mode, "/example?thing=first&q=a");
+    open(mode, "/example?thing=first&q=eta");
     row("beta").getByText("Remove").click();
 
     assertThat(page.locator("h1")).hasText("Remove beta?");
@@ -182,7 +182,7 @@ final class LiveUpdateTest {
     page.locator("button.danger").click();
 
     assertThat(page.locator(".outcome")).containsText("beta was removed.");
-    assertThat(page.locator("#q")).hasValue("a");
+    assertThat(page.locator("#q")).hasValue("eta");
     assertThat(feature.changes).containsExactly("remove beta");
     page.goBack();
     assertThat(page.locator(".outcome")).containsText("no longer exists");
@@ -200,5 +200,20 @@ final class LiveUpdateTest {
 
     assertThat(page.locator(".verdict button")).hasText("Forget six");
     assertThat(page.locator("button:focus")).hasCount(0);
+  }
+
+  @Test
+  void theKeyboardStaysNearThroughAQuestion() {
+    open(Mode.WIDE, "/example?thing=first");
+    row("beta").getByText("Remove").press("Enter");
+
+    assertThat(page.locator("h1:focus")).hasText("Remove beta?");
+    page.waitForLoadState();
+    page.keyboard().press("Tab");
+    assertThat(page.locator("button.danger")).isFocused();
+    page.keyboard().press("Enter");
+
+    assertThat(page.locator(".outcome")).containsText("beta was removed.");
+    assertThat(page.locator("tbody tr:focus")).hasCount(1);
   }
 }

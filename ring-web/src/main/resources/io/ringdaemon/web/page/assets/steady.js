@@ -6,7 +6,7 @@ const { body } = document;
 const BUTTONS = "main button, main .button";
 const AIMED_AT = "main tr:has(button, .button):hover, main .act:hover";
 const SETTLING = 600; // ms, as in the style sheet
-const LAST_ROW = "row of the last change";
+const LAST_PLACE = "place of the last change";
 
 const top = (element) => element.getBoundingClientRect().top;
 
@@ -35,6 +35,21 @@ export const steadily = (change) => {
   }
 };
 
+// Notes where a button is, for the page that follows. A page that only asks keeps the place of the button that led there.
+const notePlace = (button) => {
+  if (!button || button.closest(".confirm")) return;
+  const section = button.closest("main section, main [data-key]:not(tr, li)");
+  const row = button.closest("tr");
+  const place = {
+    section: section && keyOf(section),
+    row: row && keyOf(row),
+    index: row?.sectionRowIndex,
+    top: row && top(row),
+    name: button.name,
+  };
+  sessionStorage.setItem(LAST_PLACE, JSON.stringify(place));
+};
+
 // A change is sent once, however often its button is pressed until the answer arrives.
 let isSending = false;
 globalThis.addEventListener("pageshow", () => (isSending = false));
@@ -46,16 +61,33 @@ document.addEventListener("submit", (event) => {
   }
   isSending = true;
   setTimeout(() => (isSending = false), 10_000); // the user may have cancelled the request
-  const row = event.submitter?.closest("tr");
-  if (row) sessionStorage.setItem(LAST_ROW, JSON.stringify({ key: keyOf(row), top: top(row) }));
+  notePlace(event.submitter);
+});
+document.addEventListener("click", (event) => {
+  const link = event.target.closest("a");
+  if (link?.matches("main .button")) notePlace(link);
+  else if (link) sessionStorage.removeItem(LAST_PLACE); // the user goes elsewhere
 });
 
-// The page that follows a change has that row at the same height, and the keyboard goes on there.
-const last = JSON.parse(sessionStorage.getItem(LAST_ROW));
-sessionStorage.removeItem(LAST_ROW);
-const row = last && [...document.querySelectorAll("main tr")].find((one) => keyOf(one) === last.key);
-if (row) {
-  keepAt(row, last.top);
-  row.tabIndex = -1;
-  row.focus({ preventScroll: true });
+// The keyboard goes on at the row of the change, which stays at its height, or else at the row that has taken its place.
+// Outside a table it goes on where the button was. No button gets the focus, because a key may still be held.
+const returnTo = (place) => {
+  const withKey = (selector, key) => [...document.querySelectorAll(selector)].find((one) => keyOf(one) === key);
+  const section = withKey("main section, main [data-key]", place.section);
+  const rows = [...((place.row && section?.querySelectorAll("tbody tr")) || [])];
+  const row = rows.find((one) => keyOf(one) === place.row) ?? rows[Math.min(place.index, rows.length - 1)];
+  const buttons = [...(section?.querySelectorAll(".act button") ?? [])];
+  const act = buttons.find((button) => button.name === place.name)?.closest(".act");
+  const target = row ?? act ?? section ?? document.querySelector(".outcome");
+  if (row) keepAt(row, place.top);
+  if (target) {
+    target.tabIndex = -1;
+    target.focus({ preventScroll: Boolean(row) });
+  }
+};
+
+if (!document.querySelector("form.confirm")) {
+  const place = JSON.parse(sessionStorage.getItem(LAST_PLACE));
+  sessionStorage.removeItem(LAST_PLACE);
+  if (place) returnTo(place);
 }
