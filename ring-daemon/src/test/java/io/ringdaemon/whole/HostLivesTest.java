@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 class HostLivesTest {
-  private static final int STEP = 13;
+  private static final int STEP = 17;
   private static final List<Layout> LAYOUTS =
       List.of(Layout.TWO_HOSTS, new Layout("Three hosts", 3, 0, 1), Layout.THREE_VOTERS);
 
@@ -51,6 +52,21 @@ class HostLivesTest {
     rows.removeIf(Row::cannotBeKnown);
     rows.removeIf(it -> !wanted.matcher(it.toString()).find());
     return Sample.of(rows, STEP, 0);
+  }
+
+  @Test
+  void anotherClustersHostAtAPeersAddressStaysApart() {
+    Fleet.play(HostLife.REPLACED_AT_ONCE, Seeds.NO_SEED, Layout.TWO_HOSTS, 1);
+  }
+
+  @Test
+  void anEmptyHostWithoutSeedsIsTakenIn() {
+    Fleet.play(HostLife.EMPTIED_AFTER_A_STOP, Seeds.JOINED, Layout.TWO_HOSTS, 1);
+  }
+
+  @Test
+  void aRebuiltFirstHostIsFoundBeforeItLeads() {
+    Fleet.play(HostLife.EMPTIED_MUCH_LATER, Seeds.ONLY_SEED, LAYOUTS.get(1), 1);
   }
 
   @ParameterizedTest(name = "{0}")

@@ -48,6 +48,7 @@ class ConfigValuesTest {
           - dns+ring.example:7946
           - dnssrv+_ring._tcp.example
         join_through_store: true
+        wait_for_cluster: true
         cluster_label: blue
         rejoin_interval: 90s
         ping_interval: 200ms

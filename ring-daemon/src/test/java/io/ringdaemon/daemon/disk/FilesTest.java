@@ -209,7 +209,7 @@ class FilesTest {
   }
 
   @Test
-  void peersFileHoldsSeedsAndFormerPeers() {
+  void peersFileHoldsSeedsFormerPeersAndIdentities() {
     try (DataDir dir = DataDir.open(folder, loop)) {
       PeersFile peers = new PeersFile(dir, folder.resolve("peers"));
       for (List<String> seeds : List.of(List.<String>of(), List.of("a:1", "dns+b:2"))) {
@@ -225,7 +225,8 @@ class FilesTest {
         assertThat(peers.load()).isEqualTo(saved);
       }
       assertThat(folder.resolve("peers"))
-          .hasContent("crc32c 187e0036\nseeds a:1 dns+b:2\nformer 10.0.0.1:1 old node\n");
+          .hasContent(
+              "crc32c c9acedf4\nseeds a:1 dns+b:2\nformer 10.0.0.1:1 old node\nself -5\nidentity 10.0.0.2:1 7\n");
     }
   }
 

@@ -11,6 +11,7 @@ final class WholeMutations {
   private static final String WORK = "ring-work/src/main/java/io/ringdaemon/";
   private static final String NEW_VOTER = "whole.AfterRestTest#allTablesReachANewVoterAtOnce";
   private static final String STORIES = "whole.StoriesTest#";
+  private static final String LIVES = "whole.HostLivesTest#";
   private static final String PROVEN = "whole.ProvenDrainTest#";
   private static final String MAINTENANCE = "whole.MaintenanceTest#";
   private static final String MESSAGES = "whole.TrueMessagesTest#";
@@ -58,9 +59,21 @@ final class WholeMutations {
           new Mutation(
               "lead: nobody calls a host that has restarted",
               "ring-gossip/src/main/java/io/ringdaemon/gossip/mesh/peers/Rejoin.java",
-              "peers.reachable() >= SMALL_CLUSTER",
+              "now - lastCalls < CALL_INTERVAL.minusMillis(500).toNanos()",
               "true",
               STORIES + "aRestartBehindAFirewallMakesNoSecondLeader"),
+          new Mutation(
+              "hosts: a call for an earlier host is taken",
+              "ring-gossip/src/main/java/io/ringdaemon/gossip/mesh/peers/HostIdentities.java",
+              "expected == own",
+              "true",
+              LIVES + "anotherClustersHostAtAPeersAddressStaysApart"),
+          new Mutation(
+              "hosts: an empty first host hangs up",
+              "ring-gossip/src/main/java/io/ringdaemon/gossip/mesh/peers/HostIdentities.java",
+              "|| hasNoCluster",
+              "",
+              LIVES + "anEmptyHostWithoutSeedsIsTakenIn"),
           new Mutation(
               "disk: a file isn't synced",
               DAEMON + "daemon/disk/AtomicFile.java",
