@@ -9,7 +9,7 @@
 @if(!page.others().isEmpty())<ul class="findings">@for(var other : page.others())@template.finding(finding = other)@endfor</ul>@endif
 </section>
 <section aria-label="Members" data-key="members" data-every-beat>
-@template.memberTable(members = page.members(), zones = page.zones())
+@template.memberTable(members = page.members(), zones = page.zones(), mayChange = mayChange)
 </section>
 <section aria-labelledby="keys-title" data-key="keys">
 <h2 id="keys-title">Gossip store</h2>

@@ -5,6 +5,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +54,21 @@ final class UnhealthyTimes {
                   && known.since.equals(since)
                   && (othersAreHeard || instance.desc().ofRingDaemon())
               ? known
-              : new Seen(since, nanos));
+              : new Seen(since, nanos - missedByPeers(instance, liveness, ring).toNanos()));
     }
+  }
+
+  /**
+   * For how long its node had been gone when this node first saw that. Only running daemons pass
+   * that time on, so it survives their restarts in turn, but not a restart of all.
+   */
+  private static Duration missedByPeers(Instance instance, Liveness liveness, Ring ring) {
+    Liveness.Report node = liveness.of(instance.desc().origin().node());
+    if (node.state() != Liveness.State.DEAD && node.state() != Liveness.State.LEFT) {
+      return Duration.ZERO;
+    }
+    Instant since = Collections.max(List.of(node.since(), instance.health().since()));
+    return since.isBefore(ring.asOf()) ? Duration.between(since, ring.asOf()) : Duration.ZERO;
   }
 
   /** Zero for an instance that is healthy. */

@@ -33,6 +33,13 @@ public interface Changes {
   CompletionStage<Boolean> endMaintenance(String host);
 
   /**
+   * Takes a host that doesn't run out of the list of hosts.
+   *
+   * @param needsEvent no ring has an event yet that says who forgot it
+   */
+  CompletionStage<Void> forgetHost(String host, String actor, boolean needsEvent);
+
+  /**
    * The conditions of a change.
    *
    * @param actor who requests the change, for the event log

@@ -118,25 +118,6 @@ public record RingStatus(
         && (phase.isPresent() || !voters.isEmpty());
   }
 
-  /**
-   * A voter that hasn't answered since this node started is only known by its address. It is then
-   * taken for the one host with that IP address that is down. Empty if there is no such host.
-   */
-  public static String hostOf(VoterStatus voter, Ring ring) {
-    List<String> hosts =
-        ring.instances().stream()
-            .filter(one -> voter.node().isEmpty() && one.health().down())
-            .filter(one -> withoutPort(one.address()).equals(withoutPort(voter.address())))
-            .map(Instance::host)
-            .distinct()
-            .toList();
-    return hosts.size() == 1 ? hosts.getFirst() : voter.node();
-  }
-
-  public static String withoutPort(String address) {
-    return address.replaceFirst(":\\d+$", "");
-  }
-
   /** Whether this node leads. */
   public boolean selfLeads() {
     return leader.isPresent() && leaderId().equals(leadership.map(Leadership::selfId));

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rings in the order of the configuration; none while the daemon starts
  * @param partitionRings in the order of the configuration
- * @param members this node first, then its peers by name, including those that are dead or have
- *     left
+ * @param members this node first, then the other hosts by name, including those that are down or
+ *     have left. Empty without gossip
  * @param summaries of the features that have something to show
  */
 public record Snapshot(

@@ -231,6 +231,11 @@ public final class FakeService implements Service {
   }
 
   @Override
+  public CompletionStage<Void> forgetHost(String host, String actor, boolean needsEvent) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
   public CompletionStage<Boolean> endMaintenance(String host) {
     return CompletableFuture.completedFuture(maintenance.remove(host) != null);
   }

@@ -38,7 +38,8 @@ import tools.jackson.databind.node.ObjectNode;
     description = {
       "Remove an instance that isn't coming back",
       "",
-      "Instances that are still running rejoin immediately. Also ends the maintenance of a host with that name."
+      "Instances that are still running rejoin immediately. Also ends the maintenance of a host with that name.",
+      "Unless you name a ring, a host that is down is forgotten with all its instances, also those of its applications."
     },
     footer = {
       "",
@@ -110,7 +111,7 @@ final class ForgetCommand extends ClientCommand {
             ? ringNames(daemon)
             : List.of(
                 ringToChange(daemon, named ? Optional.of(words.getFirst()) : Optional.empty()));
-    return allUnhealthy ? forgetUnhealthy(daemon, rings) : forget(daemon, rings, ids);
+    return allUnhealthy ? forgetUnhealthy(daemon, rings) : forget(daemon, rings, ids, !named);
   }
 
   private int forgetUnhealthy(DaemonClient daemon, List<String> rings) {
@@ -161,7 +162,7 @@ final class ForgetCommand extends ClientCommand {
     } while (count >= Change.MAX_IDS && all.size() > before); // those that run come back
   }
 
-  private int forget(DaemonClient daemon, List<String> rings, List<String> ids) {
+  private int forget(DaemonClient daemon, List<String> rings, List<String> ids, boolean withHosts) {
     for (String ring : rings) {
       askAboutHealthy(daemon.get(ringPath(ring)).orFail().body(), ids);
     }
@@ -192,6 +193,15 @@ final class ForgetCommand extends ClientCommand {
       if (daemon.change("DELETE", "/api/v1/maintenance/" + PercentEncoding.encode(id), null).ok()) {
         forgotten.addMaintenance(id);
         absent.remove(id);
+      }
+    }
+    for (String id : withHosts ? ids : List.<String>of()) {
+      Answer answer =
+          daemon.change("DELETE", "/api/v1/members/" + PercentEncoding.encode(id), null);
+      if (answer.ok()) {
+        forgotten.addHost(id, answer.body(), absent.remove(id));
+      } else if (answer.status() >= 500) {
+        failures.add(Printable.text("Not all of " + id + " was forgotten. Repeat this command."));
       }
     }
     if (allRings) {
@@ -261,6 +271,19 @@ final class ForgetCommand extends ClientCommand {
     void add(String ring, String id) {
       json.withArray("/forgotten").addObject().put("ring", ring).put("id", id);
       lines.add(Printable.text("Forgot " + id + " in the ring \"" + ring + "\"."));
+    }
+
+    /** {@code isFirst}: nothing was printed about this host yet. */
+    void addHost(String host, JsonNode answer, boolean isFirst) {
+      answer.path("forgotten").forEach(it -> add(Table.field(it, "ring"), Table.field(it, "id")));
+      if (isFirst) {
+        json.withArray("/hostsForgotten").add(host);
+        lines.add(Printable.text("Forgot the host " + host + "."));
+      }
+      for (JsonNode step : answer.path("remaining")) {
+        json.withArray("/remaining").add(step);
+        lines.add(Printable.text(step.asString("")));
+      }
     }
 
     void addMaintenance(String host) {

@@ -194,6 +194,18 @@ final class OpenApiTest {
             "",
             Build.parse(""),
             true));
+    service.members.add(
+        new MemberStatus(
+            "ring-2",
+            Views.NOW,
+            "127.0.0.2:7946",
+            "dead",
+            "",
+            Views.NOW,
+            Views.NOW,
+            "",
+            Build.parse(""),
+            false));
     service.keys.clear();
     service.keys.add(KEY);
     service.gossip = Optional.of(new GossipStatus(3, 0.1, 0.2, 0, "", List.of(MESSAGE)));
@@ -592,6 +604,9 @@ final class OpenApiTest {
     calls.add(new Call("GET /api/v1/members", "/api/v1/members"));
     calls.add(
         new Call("GET /api/v1/instances/{id}/other-rings", "/api/v1/instances/a/other-rings"));
+    for (String host : List.of("ring-1", "ring-2", "nobody")) {
+      calls.add(new Call("DELETE /api/v1/members/{name}", "/api/v1/members/" + host));
+    }
     String join = "POST /api/v1/members/join";
     calls.add(
         new Call(join, "/api/v1/members/join", Map.of(), "{\"addresses\":[\"h:1\",\"h:2\"]}"));

@@ -1,13 +1,14 @@
 package io.ringdaemon.web.api;
 
+import io.ringdaemon.web.Changes;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.Service;
 import io.ringdaemon.web.Snapshot;
-import io.ringdaemon.web.health.ExpectedHosts;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
+import io.ringdaemon.web.page.HostForgetting;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,11 @@ final class NodeApi {
 
   private record Members(List<Member> members) {}
 
+  private record ForgottenInstance(String ring, String id) {}
+
+  private record ForgottenHost(
+      List<ForgottenInstance> forgotten, boolean maintenanceEnded, List<String> remaining) {}
+
   private record Join(@Nullable List<@Nullable String> addresses) {}
 
   private record JoinResult(String address, boolean connected, @Nullable String reason) {}
@@ -92,13 +98,24 @@ final class NodeApi {
   }
 
   Response members(Request request) {
-    Snapshot now = service.snapshot();
     // The API has no status for a host that is neither heard nor down.
-    Stream<MemberStatus> down =
-        ExpectedHosts.missing(now).stream()
-            .filter(it -> !now.members().isEmpty() && it.state().equals("dead"));
-    return Json.response(
-        200, new Members(Stream.concat(now.members().stream(), down).map(Member::of).toList()));
+    Stream<MemberStatus> known =
+        service.snapshot().members().stream()
+            .filter(it -> !it.state().equals(MemberStatus.UNHEARD));
+    return Json.response(200, new Members(known.map(Member::of).toList()));
+  }
+
+  CompletionStage<Response> forget(Request request) {
+    HostForgetting plan = HostForgetting.of(service.snapshot(), request.pathParam("name"));
+    List<ForgottenInstance> instances =
+        plan.instances().entrySet().stream()
+            .flatMap(ring ->
+                ring.getValue().stream().map(id -> new ForgottenInstance(ring.getKey(), id)))
+            .toList();
+    return plan.run(
+            service, new Changes.Terms(request.actor(), List.of(), "", request.clientHasGone()))
+        .thenApply(done ->
+            Json.response(200, new ForgottenHost(instances, plan.maintenance(), plan.remaining())));
   }
 
   Response otherRings(Request request) {

@@ -5,7 +5,6 @@ import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.RingStatus;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Why forgetting instances that are down won't help, or may harm. Pages then ask first. */
 public final class ForgetDoubts {
@@ -37,26 +36,15 @@ public final class ForgetDoubts {
           "Forgetting won't repair replicated reads and writes: they need %d healthy instances, and the ring has %d. If you use them, start another instance, or set a lower replication_factor."
               .formatted(needed, up));
     }
-    down.forEach(one -> vote(status, one).ifPresent(doubts::add));
-    return doubts;
-  }
-
-  /** A voter that hasn't answered since this node started is only known by its address. */
-  private static Optional<String> vote(RingStatus status, Instance down) {
-    String advice =
-        "so forgetting won't bring back its vote. To replace it, follow docs/voters.md.";
-    String name = Wording.shown(down.id());
-    if (status.voters().stream()
-        .anyMatch(it ->
-            !down.host().isEmpty() && RingStatus.hostOf(it, status.ring()).equals(down.host()))) {
-      return Optional.of(name + " stays a voter, " + advice);
+    for (Instance one : down) {
+      if (!one.host().isEmpty()
+          && status.voters().stream().anyMatch(it -> it.node().equals(one.host()))) {
+        doubts.add(
+            Wording.shown(one.id())
+                + " stays a voter, so forgetting won't bring back its vote. To replace it, follow docs/voters.md.");
+      }
     }
-    return status.voters().stream()
-        .filter(it -> !down.host().isEmpty() && RingStatus.hostOf(it, status.ring()).isEmpty())
-        .findFirst()
-        .map(it ->
-            "%s may be the voter at %s. It would stay one, %s"
-                .formatted(name, Wording.shown(it.address()), advice));
+    return doubts;
   }
 
   /** Whether this node sees none of several others, so the cause is probably here. */

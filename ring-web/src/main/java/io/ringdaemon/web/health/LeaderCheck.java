@@ -1,6 +1,7 @@
 package io.ringdaemon.web.health;
 
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.election.Obstacle;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.Finding;
@@ -127,7 +128,7 @@ final class LeaderCheck extends RingCheck {
     if (leadership.obstacle().filter(it -> it.kind() == Obstacle.Kind.NO_MAJORITY).isPresent()) {
       return status.voters().stream()
           .filter(voter -> !voter.problem().isEmpty())
-          .map(voter -> RingStatus.hostOf(voter, ring))
+          .map(VoterStatus::node)
           .toList();
     }
     return status.predecessor().flatMap(before -> down(before.leaderId())).stream()

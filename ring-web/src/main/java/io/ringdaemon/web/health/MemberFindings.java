@@ -32,6 +32,11 @@ public final class MemberFindings {
         .forEach(it -> reported.addAll(it.hosts()));
     Set<String> up = new HashSet<>(named("alive"));
     up.addAll(named("suspect"));
+    now
+        .rings()
+        .stream() // a voter that nobody has met is listed by its address, and reported by its ring
+        .flatMap(ring -> ring.voters().stream())
+        .forEach(voter -> reported.add(voter.address()));
     this.dead = named("dead").stream().filter(it -> !up.contains(it)).toList();
   }
 
@@ -123,11 +128,12 @@ public final class MemberFindings {
   }
 
   private boolean hasInstanceOrVote(String node) {
-    return now.rings().stream()
-        .anyMatch(ring ->
-            ring.voters().stream().anyMatch(it -> it.node().equals(node))
-                || ring.ring().instances().stream()
-                    .anyMatch(it -> it.host().equals(node) && !it.health().restarting()));
+    return now.members().stream().anyMatch(it -> it.lostInstances() && it.name().equals(node))
+        || now.rings().stream()
+            .anyMatch(ring ->
+                ring.voters().stream().anyMatch(it -> it.node().equals(node))
+                    || ring.ring().instances().stream()
+                        .anyMatch(it -> it.host().equals(node) && !it.health().restarting()));
   }
 
   private static Finding down(List<String> names, boolean isNeeded) {

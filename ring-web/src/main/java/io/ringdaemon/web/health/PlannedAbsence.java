@@ -1,6 +1,5 @@
 package io.ringdaemon.web.health;
 
-import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.Snapshot;
@@ -18,6 +17,13 @@ import java.util.stream.Stream;
  * and an overdue maintenance explains nothing.
  */
 public final class PlannedAbsence {
+  /** What to do about a host in maintenance. */
+  public static final String UNDO =
+      "Once it is back, run \"ring-daemon drain --undo\" there, unless its reboot does that.";
+
+  /** The {@link Finding.Reporting#kind} of the findings that it has worded. */
+  private static final String KIND = "planned";
+
   private static final Set<ProblemCode> EXPECTED =
       Set.of(
           ProblemCode.HOST_DOWN,
@@ -25,17 +31,20 @@ public final class PlannedAbsence {
           ProblemCode.VOTER_MISSING,
           ProblemCode.GOSSIP_FAILING);
 
-  private final Snapshot snapshot;
   private final Instant now;
   private final MemberFindings members;
   private final Map<String, Instant> ends = new TreeMap<>();
 
   public PlannedAbsence(Snapshot snapshot) {
-    this.snapshot = snapshot;
     this.now = snapshot.node().now();
     this.members = new MemberFindings(snapshot, Stream.empty());
     ends.putAll(snapshot.plans().maintenance());
     ends.values().removeIf(end -> !end.isAfter(now));
+  }
+
+  /** The runbook of a planned absence is that of the maintenance, which asks for no repair. */
+  public static ProblemCode runbookOf(Finding finding) {
+    return finding.reporting().kind().equals(KIND) ? ProblemCode.MAINTENANCE : finding.code();
   }
 
   public boolean covers(String host) {
@@ -47,7 +56,7 @@ public final class PlannedAbsence {
     if (ends.isEmpty() || !EXPECTED.contains(finding.code())) {
       return finding;
     }
-    List<String> hosts = causesOf(finding);
+    List<String> hosts = List.copyOf(members.withCause(finding).hosts());
     if (hosts.isEmpty() || !ends.keySet().containsAll(hosts)) {
       return finding;
     }
@@ -65,34 +74,10 @@ public final class PlannedAbsence {
             finding.tag().isEmpty() ? "" : "maintenance",
             plan,
             isAbsence ? finding.effect() : finding.headline() + " " + finding.effect(),
-            "Once it is back, run \"ring-daemon drain --undo\" there, unless its reboot does that.")
+            UNDO)
+        .ofKind(KIND)
         .withSubject(finding.subject())
         .stoppingWorkIf(finding.stopsWork())
         .about(hosts);
-  }
-
-  /**
-   * A voter that hasn't answered since this node started is only known by its address. It counts as
-   * one of the hosts that are off for maintenance, unless more voters are silent than hosts are
-   * off.
-   */
-  private List<String> causesOf(Finding finding) {
-    if (finding.code() != ProblemCode.VOTER_MISSING || !finding.hosts().equals(Set.of(""))) {
-      return List.copyOf(members.withCause(finding).hosts());
-    }
-    List<String> off =
-        ends.keySet().stream()
-            .filter(host ->
-                snapshot.members().stream().noneMatch(it -> it.up() && it.name().equals(host)))
-            .toList();
-    long silent =
-        snapshot.rings().stream()
-            .flatMap(ring -> ring.voters().stream())
-            .filter(
-                it -> !it.problem().isEmpty() && (it.node().isEmpty() || off.contains(it.node())))
-            .map(VoterStatus::address)
-            .distinct()
-            .count();
-    return silent <= off.size() ? off : List.of();
   }
 }

@@ -185,7 +185,8 @@ public record HealthPage(
     Finding finding = problem.finding;
     String what = problem.part.name + ": " + finding.what();
     return new Finding(
-        finding.code(), finding.level(), "", what, finding.effect(), finding.action());
+            finding.code(), finding.level(), "", what, finding.effect(), finding.action())
+        .ofKind(finding.reporting().kind());
   }
 
   private static Finding well(String what) {

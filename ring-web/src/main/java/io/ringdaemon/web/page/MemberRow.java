@@ -3,7 +3,6 @@ package io.ringdaemon.web.page;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.ProblemCode;
-import io.ringdaemon.web.health.ExpectedHosts;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
@@ -20,7 +19,8 @@ import java.util.Optional;
  * @param life when its process started; other programs don't tell
  * @param build its protocol level and the date of its commit, as far as they are known
  * @param disagreements rings that list its instances differently
- * @param plans its maintenance, and what would stop without it
+ * @param plans its vote, its maintenance, and what would stop without it
+ * @param forget the page that asks before it is forgotten; empty unless it is down or away
  */
 public record MemberRow(
     String name,
@@ -38,7 +38,8 @@ public record MemberRow(
     String build,
     String relay,
     List<String> disagreements,
-    List<String> plans) {
+    List<String> plans,
+    String forget) {
 
   private record Condition(String word, Level level, String advice) {}
 
@@ -71,7 +72,10 @@ public record MemberRow(
         member.build().details(),
         member.relay().map(Wording::shown).orElse(""),
         disagreements,
-        plans);
+        plans,
+        member.up() || (member.state().equals("left") && !isPlanned)
+            ? ""
+            : Paths.forgetHost(member.name()));
   }
 
   private static Condition condition(MemberStatus member, boolean isPlanned) {
@@ -81,7 +85,7 @@ public record MemberRow(
     return switch (member.state()) {
       case "alive" -> new Condition("up", Level.WELL, "");
       case "left" -> new Condition("left", Level.NOTICE, "");
-      case "suspect", ExpectedHosts.UNHEARD ->
+      case "suspect", MemberStatus.UNHEARD ->
           new Condition(member.state(), Level.WARNING, ProblemCode.HOST_SUSPECT.runbook());
       default -> new Condition("down", Level.ALARM, ProblemCode.HOST_DOWN.runbook());
     };

@@ -1,11 +1,15 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.election.Majority.VoterStatus;
+import io.ringdaemon.internal.Build;
+import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.HostPlans;
 import io.ringdaemon.web.KeyStatus;
+import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.ProblemCode;
-import io.ringdaemon.web.health.ExpectedHosts;
+import io.ringdaemon.web.Snapshot;
 import io.ringdaemon.web.health.MemberFindings;
 import io.ringdaemon.web.health.PlannedAbsence;
 import io.ringdaemon.web.health.ProblemList;
@@ -14,9 +18,12 @@ import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The hosts that the cluster expects, those that have left, and the gossip store. */
@@ -29,6 +36,9 @@ public record MembersPage(
     boolean zones,
     List<KeyRow> keys,
     Optional<GossipBox> gossip) {
+
+  private static final Set<ProblemCode> OF_ABSENCE =
+      Set.of(ProblemCode.HOST_DOWN, ProblemCode.HOST_SUSPECT, ProblemCode.VOTER_MISSING);
 
   /** A key of the gossip store. */
   public record KeyRow(
@@ -61,8 +71,7 @@ public record MembersPage(
         data.problems(gossip)
             .problems()
             .map(ProblemList.Problem::finding)
-            .filter(
-                it -> it.code() == ProblemCode.HOST_DOWN || it.code() == ProblemCode.HOST_SUSPECT)
+            .filter(it -> OF_ABSENCE.contains(it.code()))
             .map(Finding::level)
             .max(Comparator.naturalOrder())
             .orElse(Finding.Level.NOTICE);
@@ -109,7 +118,9 @@ public record MembersPage(
   private static List<MemberRow> rows(PageData data, Map<String, HostPlans.Loss> wouldStop) {
     Map<String, Instant> maintenance = data.snapshot().plans().maintenance();
     PlannedAbsence planned = new PlannedAbsence(data.snapshot());
-    return ExpectedHosts.of(data.snapshot()).stream()
+    Set<String> voters = new HashSet<>();
+    voters(data).forEach(it -> voters.add(it.node().isEmpty() ? it.address() : it.node()));
+    return hosts(data.snapshot()).stream()
         .map(member ->
             MemberRow.of(
                 member,
@@ -117,14 +128,48 @@ public record MembersPage(
                 data.now(),
                 Paths.onNode(data.members(), member.name(), "/memberlist"),
                 MemberFindings.disagreements(member, data.rings()),
-                Stream.concat(
+                Stream.of(
+                        Stream.of("Voter.").filter(any -> voters.contains(member.name())),
                         Stream.ofNullable(maintenance.get(member.name()))
                             .map(end -> maintenance(end, data.now())),
                         Stream.ofNullable(wouldStop.get(member.name()))
                             .filter(any -> member.up())
                             .flatMap(MembersPage::answer))
+                    .flatMap(lines -> lines)
                     .toList()))
         .toList();
+  }
+
+  private static Stream<VoterStatus> voters(PageData data) {
+    return data.rings().stream().flatMap(ring -> ring.voters().stream());
+  }
+
+  /**
+   * With the hosts that don't gossip with this one, and are known by their heartbeats in a store.
+   */
+  static List<MemberStatus> hosts(Snapshot now) {
+    Map<String, MemberStatus> others = new TreeMap<>();
+    now.rings().stream()
+        .filter(ring -> ring.gossipKey().isEmpty())
+        .flatMap(ring -> ring.ring().instances().stream())
+        .filter(one -> !one.host().isEmpty())
+        .forEach(one -> others.computeIfAbsent(one.host(), any -> byHeartbeat(one)));
+    now.members().forEach(member -> others.remove(member.name()));
+    return Stream.concat(now.members().stream(), others.values().stream()).toList();
+  }
+
+  private static MemberStatus byHeartbeat(Instance one) {
+    return new MemberStatus(
+        one.host(),
+        Instant.EPOCH,
+        one.address(),
+        one.health().down() ? "dead" : "alive",
+        "",
+        one.health().since(),
+        Instant.ofEpochSecond(one.desc().timestamp()),
+        "",
+        Build.parse(""),
+        false);
   }
 
   private static String maintenance(Instant end, Instant now) {
@@ -151,7 +196,7 @@ public record MembersPage(
     boolean warns = harm != Finding.Level.NOTICE;
     List<String> down = named(members, "down");
     List<String> suspect =
-        Stream.of("suspect", ExpectedHosts.UNHEARD)
+        Stream.of("suspect", MemberStatus.UNHEARD)
             .flatMap(it -> named(members, it).stream())
             .toList();
     int up = named(members, "up").size();
@@ -181,7 +226,27 @@ public record MembersPage(
           Wording.names(away)
               + (away.size() == 1 ? " is" : " are")
               + " away for planned maintenance.";
-      return Finding.banner(Finding.Level.NOTICE, "", what, "All other members are up.", "");
+      return Finding.banner(
+          Finding.Level.NOTICE, "", what, "All other members are up.", PlannedAbsence.UNDO);
+    }
+    List<String> left = named(members, "left");
+    List<String> missed =
+        voters(data)
+            .filter(it -> !it.problem().isEmpty())
+            .map(it -> Wording.shown(it.node()))
+            .filter(left::contains)
+            .distinct()
+            .toList();
+    if (!missed.isEmpty()) {
+      return new Finding(
+          ProblemCode.VOTER_MISSING,
+          harm,
+          "voter missing",
+          Wording.names(missed)
+              + (missed.size() == 1 ? " is a voter, and was" : " are voters, and were")
+              + " shut down.",
+          up == 1 ? "Only this node is up." : up + " members are up.",
+          "Start the daemon there, or give the vote to another host with \"ring-daemon voters\".");
     }
     String well = up <= 1 ? "This is the only node so far." : "All " + up + " members are up.";
     return Uncertainty.ofStart(data.snapshot())

@@ -5,7 +5,6 @@ import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.ProblemCode;
-import io.ringdaemon.web.health.ExpectedHosts;
 import io.ringdaemon.web.health.PlannedAbsence;
 import io.ringdaemon.web.health.ProblemList;
 import io.ringdaemon.web.health.When;
@@ -30,7 +29,7 @@ record Outage(Map<String, Instant> hosts, Instant started) {
 
   static Outage of(PageData data, ProblemList list) {
     Map<String, Instant> hosts = new TreeMap<>();
-    List<MemberStatus> all = ExpectedHosts.of(data.snapshot());
+    List<MemberStatus> all = MembersPage.hosts(data.snapshot());
     all.stream()
         .filter(it -> it.state().equals("dead"))
         .forEach(it -> hosts.put(it.name(), it.since()));

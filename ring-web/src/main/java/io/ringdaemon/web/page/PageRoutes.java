@@ -115,6 +115,10 @@ public final class PageRoutes {
           .orElseThrow(() -> HttpProblem.notFound("this message is no longer stored"));
     }
     PageData data = data(request);
+    if (query.has("forget")) {
+      HostForgetting plan = HostForgetting.of(data.snapshot(), query.text("forget"));
+      return Response.html(200, ForgetHostPage.render(data, plan));
+    }
     return Response.html(
         200,
         query.has("deleteKey")
@@ -164,8 +168,21 @@ public final class PageRoutes {
     return HttpProblem.notFound("there is no key " + key + " on this node");
   }
 
+  /** The forms of {@code /memberlist}. */
+  public CompletionStage<Response> changeMembers(Request request) {
+    return request.form().has("forget") ? forgetHost(request) : deleteKey(request);
+  }
+
+  private CompletionStage<Response> forgetHost(Request request) {
+    Snapshot before = service.snapshot();
+    HostForgetting plan = HostForgetting.of(before, request.form().text("forget"));
+    Outcome outcome = ForgetHostPage.outcome(plan, service.otherRings(plan.host()));
+    return plan.run(service, Changes.Terms.of(request.actor() + " on the members page"))
+        .thenApply(done -> outcomes.answer(request, before.node().now(), any -> outcome));
+  }
+
   /** Deletes a key of the gossip store; {@code typed} must be its name once more. */
-  public CompletionStage<Response> deleteKey(Request request) {
+  private CompletionStage<Response> deleteKey(Request request) {
     KeyStatus key = key(request.form().text("deleteKey"));
     if (!Wording.confirms(request.form().text("typed"), key.key())) {
       String wrong = "That doesn't match. Nothing was changed.";

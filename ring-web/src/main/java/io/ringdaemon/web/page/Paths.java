@@ -37,6 +37,10 @@ final class Paths {
     return "/memberlist?deleteKey=" + PercentEncoding.encode(key);
   }
 
+  static String forgetHost(String name) {
+    return "/memberlist?forget=" + PercentEncoding.encode(name);
+  }
+
   static String viewMessage(long id) {
     return "/memberlist?viewMsg=" + id;
   }

@@ -71,7 +71,8 @@ final class MorePagesTest {
             Build.parse(""),
             false,
             Optional.empty(),
-            Optional.of("<hub>")));
+            Optional.of("<hub>"),
+            false));
 
     assertThat(site.page("/memberlist").body()).contains("reached through <bdi>&lt;hub&gt;</bdi>");
     assertThat(site.get("/api/v1/members").body()).containsPattern("\"reachedThrough\": ?\".+hub");

@@ -2,7 +2,6 @@ package io.ringdaemon.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.internal.Build;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.node.NodeLife;
@@ -15,7 +14,6 @@ import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.ProblemCode;
-import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.Views;
 import io.ringdaemon.web.http.Router;
@@ -25,8 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the overview and the health page make of a host that is down. */
 final class OutageTest {
@@ -87,21 +83,13 @@ final class OutageTest {
     return page.substring(page.indexOf("<main"), page.indexOf("</ul>"));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aDeadHostIsOneProblemAlsoIfItDiedBeforeThisNodeStarted(boolean known) {
-    if (known) {
-      member("c", "dead");
-    }
-    String address = ring("default").instance("c").orElseThrow().address();
+  @Test
+  void aDeadHostIsOneProblem() {
+    member("c", "dead");
     service.ringProblems =
         List.of(
             new Finding(ProblemCode.VOTER_MISSING, Finding.Level.ALARM, "alert", "No vote.", "", "")
-                .about(
-                    List.of(
-                        RingStatus.hostOf(
-                            new VoterStatus(address, known ? "c" : "", "silent"),
-                            ring("default")))));
+                .about(List.of("c")));
     service.put(ring("default"), Optional.empty(), List.of(), "The store of c is full");
     service.with(ring("web"));
     feature(
@@ -132,6 +120,7 @@ final class OutageTest {
 
   @Test
   void twentyRingsHideNeitherOtherConsequencesNorTheMenu() {
+    member("c", "dead");
     for (int i = 0; i < 20; i++) {
       service.with(ring("ring-" + i));
     }

@@ -44,16 +44,32 @@ class TruthTest {
   }
 
   @Test
-  void theMembersIncludeHostsThatGossipHasNeverMet() {
-    service.voters = List.of(new VoterStatus("192.0.2.9:7946", "", "doesn't answer"));
+  void aDeadVoterHasARowThatSaysWhatForgettingLeavesToDo() {
+    service.voters = List.of(new VoterStatus("192.0.2.9:7946", "c", "doesn't answer"));
     service.with(OutageTest.ring("default"), "a");
+    member("c", "dead");
 
     assertThat(site.page("/memberlist").body())
-        .contains(
-            "<tr data-key=\"c\" class=\"alarm\">", "<tr data-key=\"192.0.2.9:7946\"", "#host_down")
+        .contains("<tr data-key=\"c\" class=\"alarm\">", "Voter.", "#host_down", "?forget=c")
         .doesNotContain("verdict well");
-    assertThat(site.page("/ring?confirm=c").body())
-        .contains("c may be the voter at 192.0.2.9:7946");
+    assertThat(site.page("/memberlist?forget=c").body())
+        .contains("loses c.", "ring-daemon voters --remove=192.0.2.9:7946");
+    assertThat(site.page("/ring?confirm=c").body()).contains("c stays a voter");
+  }
+
+  private void member(String name, String state) {
+    service.members.add(
+        new MemberStatus(
+            name,
+            Views.NOW,
+            "",
+            state,
+            "",
+            Views.NOW,
+            Views.NOW,
+            "",
+            Build.parse(""),
+            name.equals("a")));
   }
 
   @Test
@@ -64,20 +80,9 @@ class TruthTest {
             new Finding(ProblemCode.VOTER_MISSING, Finding.Level.ALARM, "voter", alert, "", "")
                 .about(List.of("c")));
     service.with(OutageTest.ring("default"), "a");
-    for (String up : List.of("a", "b")) {
-      service.members.add(
-          new MemberStatus(
-              up,
-              Views.NOW,
-              "",
-              "alive",
-              "",
-              Views.NOW,
-              Views.NOW,
-              "",
-              Build.parse(""),
-              up.equals("a")));
-    }
+    member("a", "alive");
+    member("b", "alive");
+    member("c", "dead");
     service.maintenance.put("c", Views.NOW.plus(Duration.ofMinutes(58)));
 
     for (String path : List.of("/", "/ring", "/health", "/memberlist", "/api/v1/health")) {
@@ -86,6 +91,10 @@ class TruthTest {
           .contains("away for planned maintenance", "(in 58 min)")
           .doesNotContain("Start or repair", "Restart it", "verdict alarm", "name=\"forget\"");
     }
+    assertThat(site.page("/memberlist").body()).contains("drain --undo");
+    assertThat(site.page("/health").body())
+        .contains("runbooks.md#maintenance\"")
+        .doesNotContain("#voter_missing", "#host_down");
 
     service.maintenance.put("c", Views.NOW.minus(Duration.ofMinutes(3)));
     assertThat(site.page("/ring").body()).contains("c is down.", "verdict alarm");
