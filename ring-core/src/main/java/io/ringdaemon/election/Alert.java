@@ -12,6 +12,7 @@ public record Alert(Kind kind, String text) {
     VOTER_MISSING,
     STEP_DOWNS,
     STALLS,
-    OLDER_DAEMON
+    OLDER_DAEMON,
+    NOT_SET_UP
   }
 }

@@ -18,6 +18,8 @@ public record Obstacle(Kind kind, String text) {
     CLUSTER_NOT_FOUND(
         "Correct its seeds, cluster label, keys or certificates. If it is the first node of a new"
             + " cluster, start it once with --bootstrap."),
+    /** The package is installed, but the host isn't in a cluster yet. */
+    NOT_SET_UP("Set it up."),
     /** The store did not accept its last heartbeat. */
     HEARTBEAT_REFUSED(""),
     /** It sees fewer instances than {@code min_visible}. */
@@ -43,11 +45,6 @@ public record Obstacle(Kind kind, String text) {
 
     Kind(String remedy) {
       this.remedy = remedy;
-    }
-
-    /** See {@link Obstacle#remedy}. */
-    public String remedy() {
-      return remedy;
     }
   }
 

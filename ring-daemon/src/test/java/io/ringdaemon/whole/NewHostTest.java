@@ -43,9 +43,11 @@ class NewHostTest {
     cluster.runFor(ofSeconds(30));
 
     assertThat(cluster.leaders()).isEmpty();
-    assertThat(host.problems().toString())
-        .contains("ring-daemon init --join")
-        .doesNotContain("--bootstrap");
+    assertThat(host.get("/api/v1/health").findParents("code"))
+        .singleElement()
+        .asString()
+        .contains("isn't in a cluster yet", "ring-daemon init --join");
+    assertThat(host.problems()).hasSize(1);
     var answer = host.ask("POST", "/api/v1/jobs/backup/begin?every=24h", "");
     assertThat(answer.status()).isEqualTo(503);
     assertThat(answer.body()).contains("ring-daemon init");

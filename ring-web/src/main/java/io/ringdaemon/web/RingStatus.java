@@ -1,5 +1,6 @@
 package io.ringdaemon.web;
 
+import io.ringdaemon.election.Obstacle;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.model.InstanceDesc;
@@ -116,6 +117,14 @@ public record RingStatus(
     return !ring.options().isOfApplications()
         && leadership.isPresent()
         && (phase.isPresent() || !voters.isEmpty());
+  }
+
+  /** Whether this host waits for {@code ring-daemon init}. One problem says so. */
+  public boolean awaitsSetup() {
+    return leadership
+        .flatMap(Leadership::obstacle)
+        .filter(it -> it.kind() == Obstacle.Kind.NOT_SET_UP)
+        .isPresent();
   }
 
   /** Whether this node leads. */

@@ -47,6 +47,12 @@ public final class PlainProblems {
               "");
       case CANNOT_LEAD ->
           critical(ProblemCode.CANNOT_LEAD, text, "Only other hosts can take over.", "");
+      case NOT_SET_UP ->
+          critical(
+              ProblemCode.CANNOT_LEAD,
+              text,
+              "It doesn't lead and grants no work, so that it repeats no job of other hosts.",
+              "Run \"ring-daemon init\" on the first or only host, and \"ring-daemon init --join\" on the others.");
       case CLOCK_WRONG ->
           critical(ProblemCode.CLOCK_WRONG, text, "Only other hosts can take over.", "");
       case SETTINGS_DIFFER ->

@@ -43,6 +43,8 @@ final class ReplicaCheck extends RingCheck {
               .stoppingWork());
     } else if (ofApplications) {
       return; // they have no quorums, and ApplicationLayout counts their replicas
+    } else if (status.awaitsSetup()) {
+      return; // it is alone on purpose
     } else if (size == 1 && !node.secondDaemon().isEmpty() && !status.isDiscovered()) {
       findings.add(
           new Finding(
