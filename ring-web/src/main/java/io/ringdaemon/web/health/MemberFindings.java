@@ -1,5 +1,8 @@
 package io.ringdaemon.web.health;
 
+import io.ringdaemon.node.NodeLife;
+import java.util.HashMap;
+import java.util.function.Function;
 import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.Finding;
@@ -113,9 +116,10 @@ public final class MemberFindings {
               "Gossip decides within seconds whether that is a failure.",
               ""));
     }
+    var disagreements = disagreements(now.rings());
     for (MemberStatus member : now.members()) {
       // A member that a ring still shows as running has a finding above.
-      for (String other : member.up() ? disagreements(member, now.rings()) : List.<String>of()) {
+      for (String other : member.up() ? disagreements.apply(member) : List.<String>of()) {
         findings.add(
             Finding.notice(
                 ProblemCode.INFO,
@@ -155,28 +159,31 @@ public final class MemberFindings {
             "Start the daemon if it is still needed.");
   }
 
-  /** Rings that list the instances of a node differently than gossip sees the node. */
-  public static List<String> disagreements(MemberStatus member, List<RingStatus> rings) {
-    List<String> found = new ArrayList<>();
-    boolean alive = member.state().equals("alive");
+  /** For a node, the rings that list its instances differently than gossip sees the node. */
+  public static Function<MemberStatus, List<String>> disagreements(List<RingStatus> rings) {
+    Map<NodeLife, List<Placed>> byNode = new HashMap<>();
     for (RingStatus status : rings) {
       for (Instance one : status.ring().instances()) {
-        boolean its =
-            one.desc().origin().node().name().equals(member.name())
-                && one.desc().origin().node().life() == member.life().toEpochMilli();
-        if (its
-            && alive == (Status.of(one) == Status.DOWN)
-            && !member.state().equals("suspect")
-            && !one.health().restarting()) {
-          found.add(
-              "ring “%s” lists %s as %s"
-                  .formatted(
-                      Wording.shown(status.name()),
-                      Wording.shown(one.id()),
-                      Status.of(one).word()));
-        }
+        byNode.computeIfAbsent(one.desc().origin().node(), any -> new ArrayList<>(1)).add(new Placed(status.name(), one));
       }
     }
-    return found;
+    return member ->
+        byNode.getOrDefault(new NodeLife(member.name(), member.life().toEpochMilli()), List.of()).stream()
+            .filter(it -> it.disagreesWith(member))
+            .map(Placed::text)
+            .toList();
+  }
+
+  private record Placed(String ring, Instance instance) {
+    boolean disagreesWith(MemberStatus member) {
+      return member.state().equals("alive") == (Status.of(instance) == Status.DOWN)
+          && !member.state().equals("suspect")
+          && !instance.health().restarting();
+    }
+
+    String text() {
+      return "ring “%s” lists %s as %s"
+          .formatted(Wording.shown(ring), Wording.shown(instance.id()), Status.of(instance).word());
+    }
   }
 }

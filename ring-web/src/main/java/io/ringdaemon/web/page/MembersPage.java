@@ -118,6 +118,8 @@ public record MembersPage(
   private static List<MemberRow> rows(PageData data, Map<String, HostPlans.Loss> wouldStop) {
     Map<String, Instant> maintenance = data.snapshot().plans().maintenance();
     PlannedAbsence planned = new PlannedAbsence(data.snapshot());
+    var disagreements = MemberFindings.disagreements(data.rings());
+    List<MemberStatus> self = data.members().stream().filter(MemberStatus::self).toList();
     Set<String> voters = new HashSet<>();
     voters(data).forEach(it -> voters.add(it.node().isEmpty() ? it.address() : it.node()));
     return hosts(data.snapshot()).stream()
@@ -126,8 +128,8 @@ public record MembersPage(
                 member,
                 planned.covers(member.name()),
                 data.now(),
-                Paths.onNode(data.members(), member.name(), "/memberlist"),
-                MemberFindings.disagreements(member, data.rings()),
+                Paths.onNode(Stream.concat(self.stream(), Stream.of(member)).toList(), member.name(), "/memberlist"),
+                disagreements.apply(member),
                 Stream.of(
                         Stream.of("Voter.").filter(any -> voters.contains(member.name())),
                         Stream.ofNullable(maintenance.get(member.name()))

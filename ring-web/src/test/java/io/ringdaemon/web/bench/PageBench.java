@@ -1,5 +1,7 @@
 package io.ringdaemon.web.bench;
 
+import io.ringdaemon.internal.Build;
+import io.ringdaemon.web.MemberStatus;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -28,7 +30,7 @@ import java.util.zip.GZIPOutputStream;
 /**
  * What does a page of a ring of 2,000 instances with 512 tokens each cost the server, and what its
  * JSON? From the request to the whole answer, as text or in pieces: no socket, no compression.
- * Three are dead. Goals: the page 30 ms and 100 KB, JSON with all tokens 60 ms (dskit: 475 to 722
+ * Each has a host of its own, and three are dead. Goals: the page 30 ms and 100 KB, JSON with all tokens 60 ms (dskit: 475 to 722
  * ms), and any page or preview 200 ms.
  */
 public final class PageBench {
@@ -39,6 +41,7 @@ public final class PageBench {
     FakeService service = new FakeService();
     Ring ring = Views.ring("default", 3, sick(Views.many("pod", 2000, 512, "a", "b", "c")));
     service.with(ring, "pod-0001");
+    ring.instances().forEach(it -> service.members.add(member(it)));
     Site site = new Site(service);
     Map<String, String> html = Map.of("accept", "text/html");
     for (String path :
@@ -51,6 +54,7 @@ public final class PageBench {
             "/default/ring?ask=down",
             "/default/ring?confirm=pod-0007",
             "/health",
+            "/memberlist",
             "/")) {
       measure(path, 200, () -> site.begin("GET", path, html, "").join());
     }
@@ -109,6 +113,11 @@ public final class PageBench {
       throw new UncheckedIOException(e);
     }
     return bytes.size();
+  }
+
+  private static MemberStatus member(Instance one) {
+    return new MemberStatus(
+        one.id(), Views.NOW, "10.0.0.1:7946", one.health().down() ? "dead" : "alive", one.zone(), Views.NOW, Views.NOW, "10.0.0.1:7980", Build.parse(""), one.id().equals("pod-0001"));
   }
 
   private static List<Instance> sick(List<Instance> many) {
