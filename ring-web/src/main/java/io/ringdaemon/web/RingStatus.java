@@ -1,8 +1,8 @@
 package io.ringdaemon.web;
 
-import io.ringdaemon.election.Obstacle;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.Majority.VoterStatus;
+import io.ringdaemon.election.Obstacle;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;

@@ -61,7 +61,7 @@ final class SharedClusterTest {
   /** Routes that they may use with their own names. */
   private static final Pattern NAMED =
       Pattern.compile(
-          "\\w+ /(api/v1/(jobs|pools|elections)/.*|api/v1/rings/\\{name}(/(instances|token-ranges|registrations|owners|shuffle|events).*|/leader|/leader/resign)?|v1/kv/.*)");
+          "\\w+ /(api/v1/(jobs|pools|elections)/.*|api/v1/rings/\\{name}(/(instances|token-ranges|registrations|owners|shuffle|events|preview).*|/leader|/leader/resign)?|v1/kv/.*)");
 
   private static Daemon daemon;
   private static String payrollSession;

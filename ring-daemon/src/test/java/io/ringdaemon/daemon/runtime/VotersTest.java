@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.daemon.TwoAddresses;
+import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.PeersFile;
 import io.ringdaemon.daemon.local.RealThreads;
@@ -66,7 +67,7 @@ class VotersTest {
     World world = new World(still.clock(), loop, still.chance());
     var node =
         new NodeContext(
-            null,
+            Defaults.CONFIG,
             mesh.self().id(),
             "",
             world,

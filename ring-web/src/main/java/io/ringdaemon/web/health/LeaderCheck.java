@@ -39,7 +39,10 @@ final class LeaderCheck extends RingCheck {
   @Override
   void check() {
     // The elections of applications report their own problems.
-    if (ofApplications || status.leadership().isEmpty() || status.leaderId().isPresent() || status.awaitsSetup()) {
+    if (ofApplications
+        || status.leadership().isEmpty()
+        || status.leaderId().isPresent()
+        || status.awaitsSetup()) {
       return;
     }
     Leadership leadership = status.leadership().get();

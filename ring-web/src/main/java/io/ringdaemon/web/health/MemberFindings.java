@@ -1,9 +1,7 @@
 package io.ringdaemon.web.health;
 
-import io.ringdaemon.node.NodeLife;
-import java.util.HashMap;
-import java.util.function.Function;
 import io.ringdaemon.election.Majority.VoterStatus;
+import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
@@ -12,10 +10,12 @@ import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Snapshot;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -164,11 +164,15 @@ public final class MemberFindings {
     Map<NodeLife, List<Placed>> byNode = new HashMap<>();
     for (RingStatus status : rings) {
       for (Instance one : status.ring().instances()) {
-        byNode.computeIfAbsent(one.desc().origin().node(), any -> new ArrayList<>(1)).add(new Placed(status.name(), one));
+        byNode
+            .computeIfAbsent(one.desc().origin().node(), any -> new ArrayList<>(1))
+            .add(new Placed(status.name(), one));
       }
     }
     return member ->
-        byNode.getOrDefault(new NodeLife(member.name(), member.life().toEpochMilli()), List.of()).stream()
+        byNode
+            .getOrDefault(new NodeLife(member.name(), member.life().toEpochMilli()), List.of())
+            .stream()
             .filter(it -> it.disagreesWith(member))
             .map(Placed::text)
             .toList();

@@ -128,7 +128,10 @@ public record MembersPage(
                 member,
                 planned.covers(member.name()),
                 data.now(),
-                Paths.onNode(Stream.concat(self.stream(), Stream.of(member)).toList(), member.name(), "/memberlist"),
+                Paths.onNode(
+                    Stream.concat(self.stream(), Stream.of(member)).toList(),
+                    member.name(),
+                    "/memberlist"),
                 disagreements.apply(member),
                 Stream.of(
                         Stream.of("Voter.").filter(any -> voters.contains(member.name())),

@@ -1,15 +1,15 @@
 package io.ringdaemon.web.bench;
 
-import io.ringdaemon.internal.Build;
-import io.ringdaemon.web.MemberStatus;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.ringdaemon.bench.Measure;
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
 import io.ringdaemon.web.Views;
@@ -29,9 +29,9 @@ import java.util.zip.GZIPOutputStream;
 
 /**
  * What does a page of a ring of 2,000 instances with 512 tokens each cost the server, and what its
- * JSON? From the request to the whole answer, as text or in pieces: no socket, no compression.
- * Each has a host of its own, and three are dead. Goals: the page 30 ms and 100 KB, JSON with all tokens 60 ms (dskit: 475 to 722
- * ms), and any page or preview 200 ms.
+ * JSON? From the request to the whole answer, as text or in pieces: no socket, no compression. Each
+ * has a host of its own, and three are dead. Goals: the page 30 ms and 100 KB, JSON with all tokens
+ * 60 ms (dskit: 475 to 722 ms), and any page or preview 200 ms.
  */
 public final class PageBench {
   private PageBench() {}
@@ -117,7 +117,16 @@ public final class PageBench {
 
   private static MemberStatus member(Instance one) {
     return new MemberStatus(
-        one.id(), Views.NOW, "10.0.0.1:7946", one.health().down() ? "dead" : "alive", one.zone(), Views.NOW, Views.NOW, "10.0.0.1:7980", Build.parse(""), one.id().equals("pod-0001"));
+        one.id(),
+        Views.NOW,
+        "10.0.0.1:7946",
+        one.health().down() ? "dead" : "alive",
+        one.zone(),
+        Views.NOW,
+        Views.NOW,
+        "10.0.0.1:7980",
+        Build.parse(""),
+        one.id().equals("pod-0001"));
   }
 
   private static List<Instance> sick(List<Instance> many) {
