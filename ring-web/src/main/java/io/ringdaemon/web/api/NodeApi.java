@@ -113,7 +113,8 @@ final class NodeApi {
                 ring.getValue().stream().map(id -> new ForgottenInstance(ring.getKey(), id)))
             .toList();
     return plan.run(
-            service, new Changes.Terms(request.actor(), List.of(), "", request.clientHasGone()))
+            service,
+            new Changes.Terms(request.actor() + " (API)", List.of(), "", request.clientHasGone()))
         .thenApply(done ->
             Json.response(200, new ForgottenHost(instances, plan.maintenance(), plan.remaining())));
   }

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param advice the runbook for its state; empty if it needs none
  * @param lastContact empty if this node has never heard it
  * @param href its own pages; empty if this is the node itself, or its address isn't known
- * @param life when its process started; other programs don't tell
+ * @param life when its process started, if that runs; other programs don't tell
  * @param build its protocol level and the date of its commit, as far as they are known
  * @param disagreements rings that list its instances differently
  * @param plans its vote, its maintenance, and what would stop without it
@@ -67,7 +67,7 @@ public record MemberRow(
         condition.advice,
         When.of(member.since(), now),
         moment(member.lastContact(), now),
-        moment(member.life(), now),
+        moment(member.life(), now).filter(any -> member.up()),
         Wording.shown(member.build().version()),
         member.build().details(),
         member.relay().map(Wording::shown).orElse(""),
