@@ -204,6 +204,7 @@ class TrueMessagesTest {
   @Test
   void aVoterWithANewAddressGetsItsCommand() {
     start(Layout.THREE_VOTERS);
+    String before = other.address();
     other.stop();
     other.configure("memberlist.bind_addr=192.0.2.77");
     other.start();
@@ -212,7 +213,7 @@ class TrueMessagesTest {
     assertThat(texts())
         .singleElement()
         .asString()
-        .contains("ring-daemon voters --remove=" + other.address() + " --add=192.0.2.77:7946");
+        .contains("ring-daemon voters --remove=" + before + " --add=192.0.2.77:7946");
   }
 
   @Test

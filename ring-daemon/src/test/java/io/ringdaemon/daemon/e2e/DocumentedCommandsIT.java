@@ -55,7 +55,9 @@ class DocumentedCommandsIT {
     except(
         "ring-daemon init ",
         "changes this machine: InitIT, ring-daemon/src/package-tests/test-init");
-    except("ring-daemon voters --", "needs voters: ring-daemon/src/package-tests/test-runbooks");
+    except(
+        "ring-daemon voters (jobs )?--",
+        "needs voters: ring-daemon/src/package-tests/test-runbooks");
     except(
         "ring-daemon snapshot restore ",
         "would change the leader under other commands: SnapshotIT");
