@@ -52,7 +52,7 @@ public final class PlainProblems {
               ProblemCode.CANNOT_LEAD,
               text,
               "It doesn't lead and grants no work, so that it repeats no job of other hosts.",
-              "Run \"ring-daemon init\" on the first or only host, and \"ring-daemon init --join\" on the others.");
+              "Run \"ring-daemon init --hosts=ADDRESS,...\" on the first or only host, and \"ring-daemon init --join\" on the others.");
       case CLOCK_WRONG ->
           critical(ProblemCode.CLOCK_WRONG, text, "Only other hosts can take over.", "");
       case SETTINGS_DIFFER ->
