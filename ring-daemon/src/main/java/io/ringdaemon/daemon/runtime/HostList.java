@@ -120,7 +120,8 @@ public final class HostList {
   }
 
   /**
-   * Takes a host out of the list on all daemons, unless it runs. Completes once that is saved here.
+   * Takes a host out of the list on all daemons, unless it runs. Completes after the write to this
+   * host's disk, even if that fails: see {@link #save}.
    */
   public CompletionStage<Void> forget(String host) {
     table.forget(host);
@@ -229,7 +230,7 @@ public final class HostList {
         .forEach(it -> node.gossip().orElseThrow().mesh().forget(it.id()));
   }
 
-  /** Rings of applications and the time tell of no changes. */
+  /** Polls while a host is absent, because nothing reports expiries or applications' instances. */
   private void watchAbsent() {
     if (!watchesAbsent) {
       watchesAbsent = true;

@@ -15,9 +15,9 @@ import java.util.Set;
  * with that host would join the two clusters.
  *
  * <p>Each host has a random number, its <i>identity</i>. A caller says which identity it last knew
- * at the address that it calls, and a host with another one hangs up, unless the caller was its
- * peer. The caller expects none if an operator has chosen the address: as a seed, with {@code
- * join}, or by sharing a store.
+ * at the address that it calls, and a host with another one closes the connection, unless the
+ * caller was its peer. The caller expects none if an operator has chosen the address: as a seed,
+ * with {@code join}, or by sharing a store.
  *
  * <p>A host that has lost its disk has a new identity. If it has seeds, it calls them, and they
  * learn it. Otherwise it {@linkplain #accepts accepts} any caller until it has met a peer.
