@@ -153,7 +153,9 @@ class EtcdEndpointsTest {
         var backend =
             new EtcdBackend(config("", Optional.empty(), proxy.endpoint()), new ClusterTrust())) {
       Lease leases = backend.client().getLeaseClient();
-      long lease = leases.grant(600).join().getID();
+      // The proxy shares one subscription among a lease's streams. If the last stream's is still
+      // open, it answers only at its own next renewal, after a third of the TTL.
+      long lease = leases.grant(LIMIT.toSeconds()).join().getID();
       for (int renewal = 0; renewal < 3; renewal++) {
         assertThat(leases.keepAliveOnce(lease).join().getTTL()).isPositive();
       }
