@@ -95,6 +95,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   /** Whether further data from the client is dropped. */
   private boolean discarding;
 
+  /** Whether a request has found no room, so that the connection closes after its next response. */
+  private boolean lacksRoom;
+
   /** {@code decoder} is the decoder in the same pipeline. */
   HttpConnection(SharedState shared, StrictRequestDecoder decoder) {
     this.shared = shared;
@@ -149,7 +152,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
     if (!updateMemory()) {
-      disconnect(ctx);
+      makeRoom(ctx);
     }
     ctx.fireChannelReadComplete();
   }
@@ -166,6 +169,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     IncomingRequest incoming = new IncomingRequest(head);
     currentRequest = incoming;
     if (!updateMemory()) {
+      lacksRoom = true;
       refuse(ctx, overloaded(head.uri()));
       return;
     }
@@ -306,8 +310,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void startReadingBody(ChannelHandlerContext ctx, IncomingRequest incoming) {
-    if (incoming != currentRequest) {
-      return; // already answered, or the client has disconnected
+    if (incoming != currentRequest || incoming.wholeBody.isDone()) {
+      return; // already answered or refused, or the client has disconnected
     }
     if (incoming.expectsContinue) {
       ctx.writeAndFlush(HttpWriter.continueResponse());
@@ -334,10 +338,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     if (request.bodyBytes() > shared.limits.body(request.uri)) {
       failBody(request, IncomingRequest.tooLarge(shared.limits.body(request.uri)));
     } else if (!updateMemory()) {
-      failBody(request, overloaded(request.uri));
+      makeRoom(ctx);
     } else if (content instanceof LastHttpContent) {
       stopWaitingForClient();
       decoder.pause();
+      request.hasArrived = true;
       runInOrder(ctx, request, request::completeBody);
     }
   }
@@ -347,6 +352,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     shared.badRequests.increment();
     stopWaitingForClient();
     decoder.discard();
+    request.dropBody();
     request.wholeBody.completeExceptionally(problem);
   }
 
@@ -366,20 +372,34 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private boolean updateMemory() {
     IncomingRequest request = currentRequest;
     long bytes = request == null ? 0 : request.memory();
-    return shared.updateMemory(this, bytes + decoder.bufferedBytes());
+    return shared.updateMemory(this, bytes + (discarding ? 0 : decoder.bufferedBytes()));
   }
 
-  /** Closes the connection to free memory for others. Any thread. */
-  void disconnect(ChannelHandlerContext ctx) {
+  /**
+   * Frees the memory of data that is still arriving, and refuses its request. A request that has
+   * arrived whole gets its usual response. Any thread.
+   */
+  void makeRoom(ChannelHandlerContext ctx) {
     if (!ctx.executor().inEventLoop()) {
-      ctx.executor().execute(() -> disconnect(ctx));
+      ctx.executor().execute(() -> makeRoom(ctx));
+      return;
+    }
+    if (discarding || !ctx.channel().isActive()) {
       return;
     }
     shared.refusedConnections.increment();
     discarding = true;
+    lacksRoom = true;
     decoder.discard();
-    shared.updateMemory(this, 0);
-    ctx.close();
+    IncomingRequest request = currentRequest;
+    if (request != null && !request.hasArrived) {
+      failBody(request, overloaded(request.uri));
+    } else if (!busy) {
+      stopWaitingForClient();
+      busy = true;
+      refuse(ctx, overloaded(""));
+    }
+    updateMemory();
   }
 
   private void onResponse(ChannelHandlerContext ctx, IncomingRequest request, Response response) {
@@ -473,7 +493,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
    */
   private boolean isLast(IncomingRequest request) {
     boolean bodyRead = request.wholeBody.isDone() && !request.wholeBody.isCompletedExceptionally();
-    return !request.keepAlive || !bodyRead || shared.stopping.getAsBoolean();
+    return !request.keepAlive || !bodyRead || lacksRoom || shared.stopping.getAsBoolean();
   }
 
   /** For HTTP/1.0 clients, the end of the connection marks the end of the body. */
@@ -513,7 +533,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     busy = false;
     if (!success) {
       ctx.close();
-    } else if (last) {
+    } else if (last || lacksRoom) {
       drain(ctx);
     } else {
       if (decoder.hasLargeBuffer()) {
@@ -550,7 +570,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     if (ctx.channel() instanceof DuplexChannel duplex) {
       duplex.shutdownOutput().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
-    draining = ctx.executor().schedule(() -> ctx.close(), DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+    if (lacksRoom) { // its request was valid, so it gets the usual time to send the rest
+      waitForClient(ctx);
+    } else {
+      draining = ctx.executor().schedule(() -> ctx.close(), DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+    }
   }
 
   /**
@@ -565,7 +589,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
     shared.beginWaiting(this, ctx);
     waitingForClient = true;
-    boolean idle = answered && currentRequest == null;
+    boolean idle = answered && currentRequest == null && !discarding;
     deadline = now(ctx) + (idle ? IDLE_TIMEOUT : shared.limits.requestTimeout()).toNanos();
     if (timer == null || deadline - checkedAt < 0) {
       cancel(timer);

@@ -39,6 +39,10 @@ final class IncomingRequest {
   final boolean expectsContinue;
   final String acceptEncoding;
   final CompletableFuture<Body.Bytes> wholeBody = new CompletableFuture<>();
+
+  /** Whether all of it was read. {@link #wholeBody} may complete later, in the request's turn. */
+  boolean hasArrived;
+
   private ByteArrayOutputStream body = new ByteArrayOutputStream(0); // until it is whole
   private int bodyBytes;
   private final int headBytes;
@@ -53,6 +57,7 @@ final class IncomingRequest {
     acceptEncoding = String.join(",", head.headers().getAll(HttpHeaderNames.ACCEPT_ENCODING));
     headBytes = memory(head);
     if (!hasBody(head)) {
+      hasArrived = true;
       wholeBody.complete(Body.Bytes.NONE);
     }
   }
@@ -152,6 +157,12 @@ final class IncomingRequest {
    */
   int memory() {
     return headBytes + 2 * bodyBytes;
+  }
+
+  /** Frees the part of the body that has arrived. */
+  void dropBody() {
+    body = new ByteArrayOutputStream(0);
+    bodyBytes = 0;
   }
 
   void completeBody() {

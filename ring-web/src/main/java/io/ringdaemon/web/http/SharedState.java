@@ -185,9 +185,12 @@ final class SharedState {
 
   /**
    * Sets the memory that {@code connection} uses for requests. Called on its event loop. If large
-   * requests use more than three quarters of the limit, closes those connections that have waited
-   * longest for a large request. Returns false if the limit is exceeded nevertheless. The first 4
-   * KiB of each connection don't count, because the number of connections is limited.
+   * requests exceed the limit, refuses those that have been arriving for longest. Returns false if
+   * the limit is exceeded nevertheless. The first 4 KiB of each connection don't count, because the
+   * number of connections is limited.
+   *
+   * <p>Other event loops free the memory of refused requests a moment later. Until then, requests
+   * may take a quarter more than the limit.
    */
   boolean updateMemory(HttpConnection connection, long bytes) {
     long large = Math.max(0, bytes - SMALL_REQUEST);
@@ -195,25 +198,29 @@ final class SharedState {
     if (growth == 0) {
       return true;
     }
-    Map<HttpConnection, ChannelHandlerContext> toClose;
+    Map<HttpConnection, ChannelHandlerContext> toRefuse;
     synchronized (this) {
       connection.countedMemory = large;
       requestMemory += growth;
       closingMemory += connection.closing ? growth : 0;
-      toClose = growth > 0 ? chooseToClose(connection) : Map.of();
+      toRefuse = growth > 0 ? chooseToRefuse(connection) : Map.of();
     }
-    toClose.forEach(HttpConnection::disconnect);
-    return growth < 0 || requestMemory() <= limits.requests();
+    toRefuse.forEach(HttpConnection::makeRoom);
+    return growth < 0 || isWithinLimit();
+  }
+
+  private synchronized boolean isWithinLimit() {
+    return requestMemory - Math.min(closingMemory, limits.requests() / 4) <= limits.requests();
   }
 
   /**
-   * Chooses the connections to close, those that have waited longest first, but none that has
+   * Chooses the connections to refuse, those that have waited longest first, but none that has
    * waited for a shorter time than {@code connection}.
    */
-  private Map<HttpConnection, ChannelHandlerContext> chooseToClose(HttpConnection connection) {
+  private Map<HttpConnection, ChannelHandlerContext> chooseToRefuse(HttpConnection connection) {
     Map<HttpConnection, ChannelHandlerContext> chosen = new LinkedHashMap<>();
     Iterator<Map.Entry<HttpConnection, ChannelHandlerContext>> all = waiting.entrySet().iterator();
-    while (requestMemory - closingMemory > limits.requests() / 4 * 3 && all.hasNext()) {
+    while (requestMemory - closingMemory > limits.requests() && all.hasNext()) {
       Map.Entry<HttpConnection, ChannelHandlerContext> next = all.next();
       HttpConnection client = next.getKey();
       if (client == connection) {

@@ -15,9 +15,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What unanswered requests cost, and who goes when it is too much. */
 final class RequestMemoryTest {
@@ -171,8 +174,8 @@ final class RequestMemoryTest {
       send(client, POST + MIB + "\r\n\r\n" + "x".repeat(MIB - 1));
       slow.add(client);
     }
-    assertThat(slow.get(0).isOpen()).isFalse();
-    assertThat(slow.get(19).isOpen()).isTrue();
+    assertThat(received(slow.get(0))).startsWith("HTTP/1.1 503 ").contains("Retry-After: 5");
+    assertThat(received(slow.get(19))).isEmpty();
     assertThat(server.shared.requestMemory()).isLessThanOrEqualTo(HttpLimits.DEFAULTS.requests());
     send(slow.get(19), "x");
     assertThat(calls).hasValue(1);
@@ -181,6 +184,42 @@ final class RequestMemoryTest {
       client.close().syncUninterruptibly();
     }
     assertThat(server.shared.requestMemory()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7, 7", "10, 7"})
+  void eachOfManySimultaneousUploadsIsServedOrRefused(int uploads, int served) {
+    List<EmbeddedChannel> clients = Stream.generate(server::connect).limit(uploads).toList();
+    clients.forEach(client -> send(client, POST + MIB + "\r\n\r\n"));
+    for (int part = 0; part < 16; part++) {
+      clients.forEach(client -> send(client, "x".repeat(MIB / 16)));
+    }
+    late.forEach(answer -> answer.complete(Response.text(200, "done")));
+    clients.forEach(EmbeddedChannel::runPendingTasks);
+
+    assertThat(clients.stream().map(client -> received(client).split(" ", 3)[1]))
+        .isSubsetOf("200", "503")
+        .filteredOn("200"::equals)
+        .hasSize(served);
+    assertThat(server.shared.requestMemory()).isZero();
+  }
+
+  /** Closing earlier would reset the connection, and the client would lose the response. */
+  @Test
+  void aRefusedClientHasTheUsualTimeToSendTheRest() {
+    EmbeddedChannel refused = server.connect();
+    send(refused, POST + MIB + "\r\n\r\n" + "x".repeat(MIB / 2));
+    for (int i = 0; i < 8; i++) {
+      send(server.connect(), POST + MIB + "\r\n\r\n" + "x".repeat(MIB));
+    }
+    assertThat(received(refused)).startsWith("HTTP/1.1 503 ");
+
+    for (int seconds : List.of(29, 2)) {
+      assertThat(refused.isOpen()).isTrue();
+      refused.advanceTimeBy(seconds, TimeUnit.SECONDS);
+      refused.runScheduledPendingTasks();
+    }
+    assertThat(refused.isOpen()).isFalse();
   }
 
   @Test
