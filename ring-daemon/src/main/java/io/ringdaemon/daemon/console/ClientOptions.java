@@ -21,7 +21,7 @@ public final class ClientOptions {
       paramLabel = "DURATION",
       description =
           "How long to wait for an answer, and for a daemon that is restarting. Default:"
-              + " $$RING_DAEMON_REQUEST_TIMEOUT, or 1.5s, 8s for a change and 5s for a restart.")
+              + " $$RING_DAEMON_REQUEST_TIMEOUT, or 40s, 5s for a restart, and 3s if it answers nothing at all.")
   private Optional<String> timeout = DaemonOptions.variable("RING_DAEMON_REQUEST_TIMEOUT");
 
   public DaemonClient client(Ticker ticker) {

@@ -72,7 +72,7 @@ public final class DaemonClient implements DaemonCaller, StandIns {
   }
 
   public Answer get(String path) {
-    return acrossRestart(() -> answer(request("GET", path, "", false, patience.read())));
+    return acrossRestart(() -> answer(read(request("GET", path, "", false, patience.change()))));
   }
 
   /**
@@ -86,7 +86,7 @@ public final class DaemonClient implements DaemonCaller, StandIns {
   /** Whatever the daemon answers there, as it is; larger than 64 MiB is cut. */
   public RawAnswer raw(String path) {
     Duration limit = ticker.requestLimit(patience.change());
-    Response response = send(new Call("GET", path, "*/*", "", false, connectLimit(limit), limit));
+    Response response = read(new Call("GET", path, "*/*", "", false, connectLimit(limit), limit));
     return new RawAnswer(response.head().status(), response.body());
   }
 
@@ -96,7 +96,7 @@ public final class DaemonClient implements DaemonCaller, StandIns {
    */
   public Answer change(String method, String path, @Nullable JsonNode body) {
     if (!hasAnswered) {
-      Answer version = get("/version");
+      Answer version = acrossRestart(() -> get("/version", Duration.ZERO));
       if (version.starting()) {
         return version;
       }
@@ -179,21 +179,34 @@ public final class DaemonClient implements DaemonCaller, StandIns {
     return limit.compareTo(read) < 0 ? limit : read;
   }
 
-  /** The call's timeout limits the whole request here, not only each read. */
-  private Response send(Call call) {
+  /** A large answer can take long on a busy host, but a silent port must be noticed soon. */
+  private Response read(Call call) {
+    return send(call, ticker.requestLimit(patience.read()));
+  }
+
+  /**
+   * The call's timeout limits the whole request here, not only each read. After {@code first}, the
+   * wait goes on only if the daemon answers a small request.
+   */
+  private Response send(Call call, Duration first) {
     boolean secured = daemon.url().secured();
-    Duration withTls = call.timeout().plus(HANDSHAKE);
+    Duration withTls = first.plus(HANDSHAKE);
     var task = new FutureTask<>(() -> exchange(call));
     // Name resolution can't be interrupted, so the process must be able to end without this thread.
     Thread thread = Background.thread("ask", task);
     thread.start();
-    Optional<Response> response = await(task, call, secured ? withTls : call.timeout());
+    Optional<Response> response = await(task, call, secured ? withTls : first);
     if (response.isEmpty() && !secured && daemon.url().secured()) {
       response =
           await(task, call, withTls); // the daemon has demanded TLS, so the request restarted
     }
+    if (response.isEmpty() && first.compareTo(call.timeout()) < 0) {
+      var _ = read(request("GET", "/version", "", false, patience.read()));
+      response = await(task, call, call.timeout().minus(first));
+    }
     if (response.isEmpty()) {
-      throw errors().silent(daemon.url().secured() ? withTls : call.timeout());
+      throw errors()
+          .silent(call.timeout().plus(daemon.url().secured() ? HANDSHAKE : Duration.ZERO), call);
     }
     hasAnswered = true;
     return response.get();
@@ -233,7 +246,10 @@ public final class DaemonClient implements DaemonCaller, StandIns {
   }
 
   private Answer answer(Call call) {
-    Response response = send(call);
+    return answer(send(call, call.timeout()));
+  }
+
+  private Answer answer(Response response) {
     DaemonConnection.Head head = response.head();
     JsonNode body = json(response);
     boolean isLimited =

@@ -24,21 +24,22 @@ import org.jspecify.annotations.Nullable;
 
 /** Says why a request to {@code url} got no answer from a daemon, and what to do next. */
 record DaemonErrors(DaemonUrl url) {
+  private static final String MAY_BE_MADE =
+      " The change may have been made: check before you repeat it.";
+
   /** For what {@code call} has thrown. */
   CommandFailure explain(@Nullable Throwable failure, DaemonTransport.Call call) {
     if (failure instanceof ForeignServerException foreign) {
       return notFromDaemon(foreign.head());
     }
     if (failure instanceof SocketTimeoutException) {
-      return silent(call.timeout());
+      return silent(call.timeout(), call);
     }
     if (failure instanceof UnansweredException) {
       if (!call.once() || failure.getCause() instanceof SSLException) {
         return explain(failure.getCause(), call);
       }
-      return failure(
-          "The connection to %s ended without an answer. The change may have been made: check before you repeat it."
-              .formatted(url));
+      return failure("The connection to %s ended without an answer.".formatted(url) + MAY_BE_MADE);
     }
     if (failure instanceof DaemonOwner.StrangerException) {
       return unreachable(failure.getMessage() + ".");
@@ -62,8 +63,8 @@ record DaemonErrors(DaemonUrl url) {
     }
     if (failure instanceof IOException) {
       return failure(
-          "The connection to %s ended without a whole answer. Try again. If it keeps happening, check the daemon's log, and whether the port needs https://."
-              .formatted(url));
+          "The connection to %s ended without a whole answer.%s If it keeps happening, check the daemon's log, and whether the port needs https://."
+              .formatted(url, call.once() ? MAY_BE_MADE : " Try again."));
     }
     throw new IllegalStateException("asking " + url, failure);
   }
@@ -125,16 +126,17 @@ record DaemonErrors(DaemonUrl url) {
             .formatted(url, status, advice));
   }
 
-  CommandFailure silent(Duration limit) {
+  CommandFailure silent(Duration limit, DaemonTransport.Call call) {
     return failure(
         String.format(
             Locale.ROOT,
-            "No answer from %s within %.1f s. The daemon is stuck or overloaded, %s. See --url=URL.",
+            "No answer from %s within %.1f s. The daemon is stuck or overloaded, %s. See --url=URL.%s",
             url,
             limit.toMillis() / 1000.0,
             url.isLocal()
                 ? "or another program uses this port"
-                : "its host is down, or a firewall drops the packets"));
+                : "its host is down, or a firewall drops the packets",
+            call.once() ? MAY_BE_MADE : ""));
   }
 
   CommandFailure foreign() {

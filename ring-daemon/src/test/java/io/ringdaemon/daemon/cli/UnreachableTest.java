@@ -6,6 +6,7 @@ import io.ringdaemon.FreePorts;
 import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.console.FakeDaemon;
 import io.ringdaemon.daemon.console.StartAdvice;
+import io.ringdaemon.daemon.console.Ticker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,6 +79,27 @@ class UnreachableTest {
           url,
           "No answer from URL within 1.5 s. The daemon is stuck or overloaded, or another program"
               + " uses this port. See --url=URL.");
+    }
+  }
+
+  @Test
+  void aChangeWithoutAnAnswerMayHaveBeenMade() {
+    var testEnded = new CompletableFuture<String>();
+    try (var daemon = new FakeDaemon().answer("POST /api/v1/members/join", 200, testEnded::join)) {
+      Outcome outcome = Outcome.of("join", "h:1", "--url=" + daemon.url(), "--request-timeout=5s");
+      testEnded.complete("");
+      assertThat(outcome.err()).contains("The change may have been made");
+    }
+  }
+
+  /** The answer comes only after the command has checked that the daemon answers at all. */
+  @Test
+  void aSlowReadGoesOnIfTheDaemonAnswersOthers() {
+    var checked = new CompletableFuture<String>();
+    try (var daemon = new FakeDaemon().concurrent().forget("GET /version")) {
+      daemon.answer("GET /version", 200, () -> checked.complete("[7]") ? "{}" : "");
+      daemon.answer("GET /long", 200, checked::join);
+      assertThat(daemon.client(Ticker.SYSTEM).get("/long").body()).hasToString("[7]");
     }
   }
 

@@ -25,6 +25,7 @@ public final class FakeDaemon implements AutoCloseable {
   private final Map<String, Queue<Canned>> answers = new HashMap<>();
   private final List<String> requests = Collections.synchronizedList(new ArrayList<>());
   private volatile long lastRequestAt;
+  private volatile boolean isConcurrent;
   private String version = "0.1.0";
   private String type = "application/json";
 
@@ -39,6 +40,13 @@ public final class FakeDaemon implements AutoCloseable {
       throw new UncheckedIOException(noPort);
     }
     server.createContext("/", this::handle);
+    server.setExecutor(exchange -> {
+      if (isConcurrent) {
+        Thread.startVirtualThread(exchange);
+      } else {
+        exchange.run();
+      }
+    });
     server.start();
     answer("GET /version", 200, "{\"version\":\"0.1.0\"}");
   }
@@ -68,6 +76,12 @@ public final class FakeDaemon implements AutoCloseable {
   /** From now on nothing says that this is a ring-daemon. */
   public FakeDaemon foreign() {
     version = "";
+    return this;
+  }
+
+  /** From now on a slow answer holds up no other. */
+  public FakeDaemon concurrent() {
+    isConcurrent = true;
     return this;
   }
 
