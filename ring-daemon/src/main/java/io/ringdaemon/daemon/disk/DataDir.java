@@ -53,7 +53,7 @@ public final class DataDir implements AutoCloseable {
 
   private static final FileAttribute<?> DIRECTORY_MODE =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-  private static final FileAttribute<?> FILE_MODE =
+  static final FileAttribute<?> FILE_MODE =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
   private static final Set<OpenOption> CREATE =
       Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
@@ -61,6 +61,7 @@ public final class DataDir implements AutoCloseable {
   private final Path directory;
   private final Loop loop;
   private final String trouble;
+  private final KnownTables tables;
   private final KeptFiles kept;
   private final OlderFiles older;
   private final @Nullable FileChannel lockFile;
@@ -99,7 +100,8 @@ public final class DataDir implements AutoCloseable {
     this.loop = loop;
     this.trouble = trouble;
     this.lockFile = lockFile;
-    this.kept = new KeptFiles(directory);
+    this.tables = new KnownTables(directory);
+    this.kept = new KeptFiles(directory, tables);
     this.older = new OlderFiles(directory);
   }
 
@@ -181,6 +183,10 @@ public final class DataDir implements AutoCloseable {
 
   void stopListeningToProgress(Runnable listener) {
     progressListeners.remove(listener);
+  }
+
+  KnownTables tables() {
+    return tables;
   }
 
   public KeptFiles kept() {
@@ -319,7 +325,10 @@ public final class DataDir implements AutoCloseable {
 
   /** Deletes a file, after the writes that are waiting. */
   public CompletionStage<?> delete(Path file) {
-    return onDisk(() -> Optional.of(Files.deleteIfExists(file)));
+    return run(() -> {
+      tables.remove(file);
+      Files.deleteIfExists(file);
+    });
   }
 
   private Optional<String> writeLatest(Path file) throws IOException {

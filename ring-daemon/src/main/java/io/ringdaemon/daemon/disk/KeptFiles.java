@@ -64,6 +64,7 @@ public final class KeptFiles {
 
   private volatile Consumer<Path> onUnused = file -> {};
   private final Path directory;
+  private final KnownTables tables;
   private final Map<Path, Kept> kept = new ConcurrentSkipListMap<>();
   private final Queue<Step> steps = new ConcurrentLinkedQueue<>();
 
@@ -72,7 +73,8 @@ public final class KeptFiles {
 
   private volatile Optional<String> failure = Optional.empty();
 
-  KeptFiles(Path directory) {
+  KeptFiles(Path directory, KnownTables tables) {
+    this.tables = tables;
     this.directory = directory;
   }
 
@@ -151,9 +153,26 @@ public final class KeptFiles {
     }
   }
 
+  /** A table that was deleted counts as damaged, and an empty file stands for it. */
+  synchronized void noteDeleted(Path table) {
+    String why = "it stands for " + FileFacts.name(table) + ", which was deleted";
+    add(
+        table,
+        () -> {
+          if (tables.has(table)) {
+            Path target = freeName(Kind.DAMAGED, table);
+            DataDir.replace(target, List.of());
+            tables.remove(table);
+            report(Kind.DAMAGED, target, why);
+          }
+        });
+    check();
+  }
+
   private void rename(Path file, Kind kind, Path original, String detail) throws IOException {
     if (Files.exists(file)) {
       Path target = freeName(kind, original);
+      tables.remove(file);
       AtomicFile.rename(file, target);
       report(kind, target, detail);
     }
@@ -165,6 +184,7 @@ public final class KeptFiles {
         file,
         () -> {
           if (Files.exists(file)) {
+            tables.remove(file);
             AtomicFile.rename(file, FileFacts.withEnding(file, ".unused"));
             LOG.log(
                 Level.WARNING,

@@ -145,10 +145,18 @@ public final class ValueFile<V> {
 
   /**
    * Reads the file, whatever its age; blocks. One that can't be used is reported, and set aside if
-   * it is damaged.
+   * it is damaged. So is one that was deleted.
    */
   Optional<V> read(long maxBytes) {
-    return dir.readBetweenWrites(() -> readNow(maxBytes, this::setAsideDamaged));
+    return dir.readBetweenWrites(() -> {
+      if (Files.notExists(file) && dir.tables().has(file)) {
+        dir.kept().noteDeleted(file);
+        setAsideLog();
+      }
+      Optional<V> saved = readNow(maxBytes, this::setAsideDamaged);
+      saved.ifPresent(any -> dir.tables().add(file));
+      return saved;
+    });
   }
 
   /**
@@ -205,6 +213,10 @@ public final class ValueFile<V> {
 
   private void setAsideDamaged(String why) {
     dir.kept().setAsideDamaged(file, why);
+    setAsideLog();
+  }
+
+  private void setAsideLog() {
     if (Files.exists(files.log())) {
       dir.kept().setAsideDamaged(files.log(), "it belongs to " + file.getFileName());
     }
@@ -372,6 +384,7 @@ public final class ValueFile<V> {
     dir.repairTables();
     boolean isSnapshot = needsSnapshot.getAndSet(false) || reportAltered() || !hasLog || isLast;
     lastSize = isSnapshot ? log.snapshot(content, itsHeader) : log.append(content, itsHeader);
+    dir.tables().add(file);
     if (!isLast) {
       dir.setRepair(file, () -> repair(content, itsHeader));
     }

@@ -153,6 +153,38 @@ class DamagedFilesTest {
     return dir.kept().all().stream().map(it -> it.file().getFileName().toString()).toList();
   }
 
+  @Test
+  void aDeletedTableIsDamagedUntilItsStandInIsDeletedToo() throws IOException {
+    writeAsOlderRelease("r.pools");
+    start();
+    assertThat(read("r.pools")).isPresent();
+    assertThat(read("r.jobs")).isEmpty();
+    Files.delete(folder.resolve("r.pools"));
+
+    for (int restarts = 0; restarts < 2; restarts++) {
+      start();
+      assertThat(read("r.pools")).isEmpty();
+      assertThat(read("r.jobs")).isEmpty();
+      assertThat(warnings()).containsExactly("r.pools.damaged");
+    }
+    Files.delete(folder.resolve("r.pools.damaged"));
+    start();
+    assertThat(read("r.pools")).isEmpty();
+    assertThat(warnings()).isEmpty();
+  }
+
+  @Test
+  void aTableThatTheDaemonHasSetAsideIsNotMissed() throws IOException {
+    writeAsOlderRelease("r.pools");
+    start();
+    read("r.pools");
+    dir.kept().setAsideUnused(folder.resolve("r.pools"), "it is too old");
+
+    start();
+    assertThat(read("r.pools")).isEmpty();
+    assertThat(warnings()).isEmpty();
+  }
+
   /** At every position: a cut, a flipped bit, and a run of zeros or ones. */
   private static List<byte[]> damages(byte[] whole) {
     SplittableRandom chance = new SplittableRandom(SEED);
