@@ -199,6 +199,10 @@ public final class JobRules {
       return Optional.of(
           result(service ? Decision.WAIT : Decision.REFUSED, job, "The job is paused."));
     }
+    if (own && !service && last.getState() == State.LOST) { // its grant has never arrived
+      Job late = job.toBuilder().setRuns(0, last.toBuilder().setBegan(now)).build();
+      return Optional.of(renew(late, request.getRun(), false));
+    }
     boolean hadTurn = Turns.hadTurn(job, request, now);
     boolean retries =
         hadTurn
@@ -213,7 +217,7 @@ public final class JobRules {
               runsOn(job)));
     }
     boolean failed = last.getState() != State.SUCCEEDED && last.getState() != State.BEGUN;
-    return !hadTurn || (retries && failed) || (own && last.getState() == State.LOST)
+    return !hadTurn || (retries && failed)
         ? Optional.empty()
         : Optional.of(
             result(Decision.REFUSED, job, "The job has had its turn on " + last.getNode() + "."));

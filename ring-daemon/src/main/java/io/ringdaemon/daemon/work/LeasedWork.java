@@ -45,6 +45,8 @@ public final class LeasedWork {
 
   private final LeasedCommand.Kind kind;
   private final List<String> command;
+  private boolean hasStarted;
+  private Runnable ifEndedEarly = () -> {};
   private final LeasedCommand.Grace grace;
   private final PrintWriter err;
   private volatile @Nullable LeasedCommand running;
@@ -93,6 +95,9 @@ public final class LeasedWork {
     } else if (now != null) {
       now.signal(name);
     } else if (number != null) {
+      if (!hasStarted) {
+        ifEndedEarly.run();
+      }
       Runtime.getRuntime().halt(ExitCode.SIGNALLED + number);
     }
   }
@@ -104,7 +109,18 @@ public final class LeasedWork {
     LeasedCommand started =
         LeasedCommand.start(kind, command, environment, grace, lease, guard, "");
     running = started;
+    hasStarted = true;
     return started;
+  }
+
+  /** Whether the command has ever been started. */
+  public synchronized boolean hasStarted() {
+    return hasStarted;
+  }
+
+  /** {@code step} runs if a signal ends this program before the command has ever been started. */
+  public synchronized void ifEndedEarly(Runnable step) {
+    ifEndedEarly = step;
   }
 
   /** {@code step} waits for what the command has started elsewhere, such as a systemd unit. */

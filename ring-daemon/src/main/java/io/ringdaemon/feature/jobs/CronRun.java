@@ -10,6 +10,7 @@ import io.ringdaemon.daemon.work.Moment;
 import io.ringdaemon.time.GoDuration;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Map;
 
@@ -28,6 +29,7 @@ record CronRun(JobClient job, LeasedWork work, boolean byHand, Duration maxTime)
   static final Duration UNLIMITED = Duration.ofDays(36_500);
 
   int run() {
+    work.ifEndedEarly(() -> job.giveBack("It was told to stop before its command began."));
     Answer answer = decision();
     if (!answer.ok() && !byHand) {
       String warning = Table.field(answer.body(), "warning");
@@ -50,9 +52,21 @@ record CronRun(JobClient job, LeasedWork work, boolean byHand, Duration maxTime)
       return code;
     } catch (IOException failed) {
       String why = "Can't run the command: " + failed.getMessage();
+      if (!work.hasStarted()) {
+        throw afterGivingBack(new CommandFailure(ExitCode.NO, why + "."));
+      }
       job.end(JobClient.End.BY_ITSELF, ExitCode.NO, why, "", PATIENCE);
       throw new CommandFailure(ExitCode.NO, why);
     }
+  }
+
+  /** The leader may have recorded the start of a run that will never begin. */
+  private CommandFailure afterGivingBack(CommandFailure failure) {
+    String outcome =
+        job.giveBack(String.valueOf(failure.getMessage()))
+            ? " The command hasn't run, and hasn't used up its turn."
+            : " The command hasn't run, but its start may be recorded. If \"ring-daemon jobs\" shows a lost run, repeat it with --now.";
+    return new CommandFailure(failure.exitCode(), failure.getMessage() + outcome);
   }
 
   private void renew() {
@@ -70,6 +84,7 @@ record CronRun(JobClient job, LeasedWork work, boolean byHand, Duration maxTime)
 
   private Answer decision() {
     Moment answered = job.now();
+    boolean mayHaveTurn = false;
     while (true) {
       try {
         Answer answer = job.begin(sinceDue());
@@ -78,8 +93,9 @@ record CronRun(JobClient job, LeasedWork work, boolean byHand, Duration maxTime)
         }
         answered = job.now();
       } catch (CommandFailure failure) {
+        mayHaveTurn |= failure.temporary() && !(failure.getCause() instanceof ConnectException);
         if (!failure.temporary() || answered.age().compareTo(PATIENCE) >= 0) {
-          throw failure;
+          throw mayHaveTurn ? afterGivingBack(failure) : failure;
         }
         job.pause();
       }

@@ -24,6 +24,8 @@ final class JobClient {
   /** More than the daemon needs to give up on a leader. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+  private static final Duration GIVE_BACK_TIMEOUT = Duration.ofSeconds(5);
+
   private final DaemonClient daemon;
   private final String name;
   private final String terms;
@@ -120,6 +122,16 @@ final class JobClient {
         }
         pause();
       }
+    }
+  }
+
+  /** Frees the turn, if this holder has it. Returns false if that remains unknown. */
+  boolean giveBack(String reason) {
+    try {
+      String query = "&unstarted=true&reason=" + PercentEncoding.encode(reason);
+      return send("end", query, GIVE_BACK_TIMEOUT).status() < 500;
+    } catch (CommandFailure unheard) {
+      return false;
     }
   }
 

@@ -36,10 +36,21 @@ class CronRunTest {
   }
 
   @Test
-  void withoutALeaderItGivesUpAfterAMinuteWithExitCode1() {
+  void aTurnThatCannotBeGivenBackIsNamed() {
+    daemon.answer(BEGIN, 503, after(Duration.ofMinutes(1), NO_LEADER));
+    daemon.answer("POST /api/v1/jobs/j/end", 503, NO_LEADER);
+
+    assertThat(run(daemon.url()).err()).contains("its start may be recorded", "--now");
+  }
+
+  @Test
+  void withoutALeaderItGivesItsTurnBackAfterAMinuteAndExitsWith1() {
     daemon.answer(BEGIN, 503, after(Duration.ofMillis(9_500), NO_LEADER));
 
-    assertThat(run(daemon.url())).isEqualTo(new Outcome(1, "", "ring-daemon: No leader.\n"));
+    String message =
+        "ring-daemon: No leader. The command hasn't run, and hasn't used up its turn.\n";
+    assertThat(run(daemon.url())).isEqualTo(new Outcome(1, "", message));
+    assertThat(daemon.requests().getLast()).contains("/j/end?holder=", "&unstarted=true");
     assertThat(ticker.elapsed()).isBetween(Duration.ofSeconds(60), Duration.ofSeconds(70));
   }
 
