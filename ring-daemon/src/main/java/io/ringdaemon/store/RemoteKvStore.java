@@ -53,7 +53,11 @@ public final class RemoteKvStore implements SealedValues, CopiedValues {
 
   /** See {@link #observe}. */
   public interface Observer {
-    void onState(Mergeable<?> stored, long revision);
+    /**
+     * Returns whether this state has lost entries that will be written back. The view then gets no
+     * tombstones for them, because those would win.
+     */
+    boolean onState(Mergeable<?> stored, long revision);
 
     /** A read has shown that the key still has the last state. */
     default void onUnchanged() {}
@@ -61,6 +65,11 @@ public final class RemoteKvStore implements SealedValues, CopiedValues {
     /** See {@link ValueStore#lostUntil}. */
     default Instant lostUntil() {
       return Instant.EPOCH;
+    }
+
+    /** See {@link ValueStore#takeLost}. */
+    default Optional<Mergeable<?>> takeLost() {
+      return Optional.empty();
     }
   }
 
@@ -265,6 +274,14 @@ public final class RemoteKvStore implements SealedValues, CopiedValues {
   }
 
   @Override
+  @SuppressWarnings("unchecked") // an observer gets only the values of its key
+  public <V extends Mergeable<V>> Optional<V> takeLost(Key<V> key) {
+    return Optional.ofNullable(observers.get(key.name()))
+        .flatMap(Observer::takeLost)
+        .map(value -> (V) value);
+  }
+
+  @Override
   public boolean isSealed(Key<?> key) {
     return slot(key).value.sealed();
   }
@@ -320,7 +337,8 @@ public final class RemoteKvStore implements SealedValues, CopiedValues {
       value =
           new RemoteValue<>(
               key,
-              (stored, revision) -> observer().ifPresent(it -> it.onState(stored, revision)),
+              (stored, revision) ->
+                  observer().map(it -> it.onState(stored, revision)).orElse(false),
               () -> observer().ifPresent(Observer::onUnchanged));
       lastReported = value.view();
       contact = new Contact(link, "key " + key + " in " + link.backend().name());

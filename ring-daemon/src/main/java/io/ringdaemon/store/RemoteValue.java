@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.ObjLongConsumer;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ final class RemoteValue<V extends Mergeable<V>> {
   private static final int MAX_TOMBSTONES = 10_000;
 
   private final Key<V> key;
-  private final ObjLongConsumer<V> observer;
+  private final BiPredicate<V, Long> observer;
   private final Runnable unchanged;
   private byte @Nullable [] bytes; // of the last state; null if the key didn't exist
   private V view;
@@ -39,10 +39,10 @@ final class RemoteValue<V extends Mergeable<V>> {
   /**
    * Starts with the empty value.
    *
-   * @param observer gets each new state, as it is stored, with its revision
+   * @param observer see {@link RemoteKvStore.Observer#onState}
    * @param unchanged is called instead if the key still has the last state
    */
-  RemoteValue(Key<V> key, ObjLongConsumer<V> observer, Runnable unchanged) {
+  RemoteValue(Key<V> key, BiPredicate<V, Long> observer, Runnable unchanged) {
     this.unchanged = unchanged;
     this.key = key;
     this.observer = observer;
@@ -130,12 +130,12 @@ final class RemoteValue<V extends Mergeable<V>> {
       V value =
           plain.isEmpty() || sealed ? key.codec().empty() : key.codec().decodeStored(plain.get());
       valueProblem = Optional.empty();
-      if (sealed) {
+      boolean hasLostEntries = observer.test(value, revision);
+      if (sealed || hasLostEntries) {
         view = value; // without tombstones, because nothing was removed
       } else {
         updateView(value, now);
       }
-      observer.accept(value, revision);
     } catch (MalformedValueException malformed) {
       valueProblem =
           Optional.of(

@@ -473,8 +473,9 @@ class RemoteKvStoreTest extends RemoteStoreContract {
     var observer =
         new RemoteKvStore.Observer() {
           @Override
-          public void onState(Mergeable<?> stored, long revision) {
+          public boolean onState(Mergeable<?> stored, long revision) {
             calls.add("state");
+            return false;
           }
 
           @Override

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -145,6 +146,56 @@ class ConfirmedChangesTest {
       host.disk.setBroken(false);
       assertThat(acquire(host, session).body()).contains("true");
       assertThat(host.ask("PATCH", POOL, "{'add': ['gate']}").status()).isEqualTo(200);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"saved, 200", "done, 500", "'', 500"})
+  void aReleaseFreesItsLockButConfirmsNoUnsavedValue(String value, int status) {
+    try (WholeCluster cluster = new WholeCluster(1, Layout.ONE_HOST).start()) {
+      SimHost host = cluster.leader();
+      String session = session(host);
+      host.change("PUT", "/v1/kv/import?acquire=" + session, "saved");
+      host.disk.setBroken(true);
+
+      assertThat(host.ask("PUT", "/v1/kv/import?release=" + session, value).status())
+          .isEqualTo(status);
+      assertThat(host.ask("GET", "/v1/kv/import", "").body()).doesNotContain(session);
+    }
+  }
+
+  @Test
+  void aReleaseDoesNotConfirmTheValueOfAnEarlierWriteThatFailed() {
+    try (WholeCluster cluster = new WholeCluster(1, Layout.ONE_HOST).start()) {
+      SimHost host = cluster.leader();
+      String session = session(host);
+      acquire(host, session);
+      host.disk.setBroken(true);
+
+      assertThat(host.ask("PUT", "/v1/kv/leader", "done").status()).isEqualTo(500);
+      assertThat(host.ask("PUT", "/v1/kv/leader?release=" + session, "done").body())
+          .contains("Input/output error");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"first", "second"})
+  void aStartThatTheDiskHasFailedCostsNoTurnAndIsNoLostRun(String nextHolder) {
+    try (WholeCluster cluster = new WholeCluster(1, Layout.ONE_HOST).start()) {
+      SimHost host = cluster.leader();
+      host.disk.setBroken(true);
+      assertThat(begin(host, "first").status()).isGreaterThanOrEqualTo(500);
+      cluster.runFor(ofSeconds(50));
+      if (nextHolder.equals("second")) {
+        assertThat(host.ask("POST", JOB + "/end?unstarted&holder=first", "").status())
+            .isEqualTo(204);
+      }
+      host.disk.setBroken(false);
+
+      assertThat(begin(host, nextHolder).status()).isEqualTo(200);
+      assertThat(host.get(JOB).required("runs").findValuesAsString("state"))
+          .startsWith("running")
+          .doesNotContain("lost");
     }
   }
 

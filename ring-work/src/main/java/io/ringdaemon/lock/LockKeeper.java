@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
@@ -105,6 +106,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private final GossipCheck gossipCheck = new GossipCheck();
 
   private long lastIndex;
+  private long savedIndex; // advisory changes up to this one are known to be on the disk
   private volatile double storeFullness;
   private long sweptAt;
   private long troubledAt; // when the store last failed, or this process was paused
@@ -146,6 +148,11 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     @Override
     public void onPrepared() {
       var _ = store.firstContact().thenRun(() -> loaded.complete(null));
+    }
+
+    @Override
+    public LockTable toWriteBack(LockTable restored, LockTable seen) {
+      return LockRules.toWriteBack(restored, seen);
     }
 
     @Override
@@ -304,7 +311,12 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   @Override
   public CompletionStage<Result<LockResult>> execute(Request<LockCommand> request) {
     LockCommand command = request.command();
-    SharedTable.Rule<LockTable, LockResult> rule = state -> execute(state, command);
+    var keepsSavedValue = new AtomicBoolean();
+    SharedTable.Rule<LockTable, LockResult> rule =
+        state -> {
+          keepsSavedValue.set(command.isEnd() && keepsSavedValue(state.table(), command));
+          return execute(state, command);
+        };
     // Creating, renewing or destroying a session again does no harm.
     Supplier<CompletionStage<Result<LockResult>>> change =
         () ->
@@ -316,10 +328,36 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     if (mode() != Mode.ADVISORY || !command.writes()) {
       return change.get();
     }
-    // A holder can release its lock even if the disk fails.
-    return command.isEnd()
-        ? change.get().thenCompose(result -> diskWait.sync().thenApply(failure -> result))
-        : diskWait.confirm(change);
+    if (!command.isEnd()) {
+      return diskWait.confirm(change).thenApply(this::noteSaved);
+    }
+    // A holder can release its lock even if the disk fails, but no unsaved value is confirmed.
+    return change
+        .get()
+        .thenCompose(result ->
+            keepsSavedValue.get() || result.effect().filter(LockResult::done).isEmpty()
+                ? diskWait.sync().thenApply(failure -> result)
+                : DiskWait.onceSaved(result, diskWait::sync));
+  }
+
+  private Result<LockResult> noteSaved(Result<LockResult> result) {
+    result.effect().ifPresent(it -> savedIndex = Math.max(savedIndex, it.entries().index()));
+    return result;
+  }
+
+  /** Whether this end of a session or lock writes no value but the one that the disk has. */
+  private boolean keepsSavedValue(LockTable table, LockCommand end) {
+    if (!(end instanceof LockCommand.Transaction transaction)) {
+      return true;
+    }
+    Operation release = transaction.operations().getFirst();
+    return table
+        .entry(LockEntry.key(release.key()))
+        .filter(entry ->
+            entry.index() <= savedIndex
+                && entry.content() instanceof LockedKey held
+                && held.equals(held.with(release.value(), release.flags())))
+        .isPresent();
   }
 
   private static Result<LockResult> inConsulsWords(Result<LockResult> result) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Applies commands to sessions and keys, with the rules of Consul (docs/dev/reference/locks.md).
@@ -225,6 +226,21 @@ public final class LockRules {
     Edit edit = new Edit(table, index, now);
     end(edit, new HashSet<>(sessions));
     return new Outcome(edit.table, new LockResult(List.of(), List.of(), edit.changes()));
+  }
+
+  /**
+   * The entries of {@code seen} that say who may work: its sessions, and the keys that are locks
+   * there or in the {@code restored} table. Other keys keep the value of the backup.
+   */
+  static LockTable toWriteBack(LockTable restored, LockTable seen) {
+    Stream<LockEntry> locks =
+        seen.keys("").stream()
+            .filter(entry ->
+                delayedUntil(entry.content()) > 0
+                    || Stream.of(seen, restored)
+                        .anyMatch(
+                            it -> it.key(entry.name()).filter(LockedKey::isHeld).isPresent()));
+    return LockTable.of(Stream.concat(seen.sessions().stream(), locks).toList());
   }
 
   /** Whether a lock-delay was dated by a clock that was ahead, and would last far too long. */

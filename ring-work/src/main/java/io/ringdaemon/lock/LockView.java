@@ -43,8 +43,11 @@ public final class LockView {
     }
     LockTable stillLate =
         late.after(new Difference<>(LockTable.of(newlyLate), difference.dropped()));
-    return new Step(
-        new LockView(next, stillLate, largest), new TreeSet<>(difference.entries().content()));
+    Set<String> changed = new TreeSet<>(difference.entries().content());
+    table.only(difference.dropped()).entries().stream() // a restored store has lost them
+        .filter(entry -> !entry.isTombstone())
+        .forEach(entry -> changed.add(entry.id()));
+    return new Step(new LockView(next, stillLate, largest), changed);
   }
 
   public LockTable table() {

@@ -265,6 +265,11 @@ final class MovableTable<V extends EntryMap<?, V>> implements SharedTable<V> {
       entries.endTerm("the seal of " + key + " is gone");
     }
     entries.tick();
+    if (usesEntries) {
+      value.dropLost();
+    } else {
+      value.tick();
+    }
   }
 
   private SharedTable<V> form() {

@@ -112,6 +112,11 @@ public interface SharedTable<V> {
     /** The term goes on after a lapse of this length, in which nothing could be renewed. */
     default void onResumed(Duration lapse) {}
 
+    /** What a store gets back after a restore, of the table that this node had {@code seen}. */
+    default V toWriteBack(V restored, V seen) {
+      return seen;
+    }
+
     /** From now on rules see these entries, which other nodes may have written. */
     default void onMerged(V entries) {}
   }

@@ -130,6 +130,11 @@ final class SimValues implements SealedValues {
   }
 
   @Override
+  public <V extends Mergeable<V>> Optional<V> takeLost(Key<V> key) {
+    return Optional.empty();
+  }
+
+  @Override
   public long storedBytes(Key<?> key) {
     return slot(key).stored.bytes().length;
   }

@@ -19,6 +19,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Notices that a ring, its jobs or its locks went back in etcd or Consul, and adds that to the
  * ring's {@link StoreNote}. It compares each state with a {@link Checkpoint} of the one before. The
  * checkpoints are saved, so that it also notices a restore that happened while the daemon was
- * stopped (docs/dev/formats.md, "The note of a restore").
+ * stopped (docs/dev/formats.md, "The note of a restore"). It also keeps the jobs and locks from
+ * before a restore, for their keepers to write back.
  *
  * <p><b>Threading:</b> confined to the loop.
  */
@@ -52,6 +54,12 @@ final class RestoreWatch {
 
   /** By the same names: the {@linkplain Checkpoint#end end} of what restores have lost. */
   private final Map<String, Long> lostUntil = new TreeMap<>();
+
+  /** For the jobs and the locks: the last state that this process has seen. */
+  private final Map<String, Mergeable<?>> seen = new HashMap<>();
+
+  /** The same before a restore, until their keeper has taken it to write it back. */
+  private final Map<String, Mergeable<?>> lost = new HashMap<>();
 
   private Loop.@Nullable Timer nextSave;
   private long nextSaveAt;
@@ -87,8 +95,8 @@ final class RestoreWatch {
   private RemoteKvStore.Observer observer(String what) {
     return new RemoteKvStore.Observer() {
       @Override
-      public void onState(Mergeable<?> stored, long revision) {
-        judge(what, stored, revision);
+      public boolean onState(Mergeable<?> stored, long revision) {
+        return judge(what, stored, revision) && !what.equals(RING);
       }
 
       @Override
@@ -100,10 +108,16 @@ final class RestoreWatch {
       public Instant lostUntil() {
         return Instant.ofEpochSecond(lostUntil.getOrDefault(what, 0L));
       }
+
+      @Override
+      public Optional<Mergeable<?>> takeLost() {
+        return Optional.ofNullable(lost.remove(what));
+      }
     };
   }
 
-  private void judge(String what, Mergeable<?> value, long revision) {
+  /** Returns whether the value went back. */
+  private boolean judge(String what, Mergeable<?> value, long revision) {
     Instant now = world.now();
     Checkpoint before = checkpoints.getOrDefault(what, Checkpoint.NONE);
     boolean wentBack = before.isAheadOf(value, revision, now);
@@ -117,9 +131,16 @@ final class RestoreWatch {
       lostUntil.put(what, Math.max(earlier, before.end()));
       note.add(what, now);
     }
+    if (!isRing) {
+      if (wentBack) {
+        lost.putIfAbsent(what, seen.getOrDefault(what, value.only(List.of())));
+      }
+      seen.put(what, value);
+    }
     if (revision != before.revision()) {
       saveWithin(isRing && before.revision() > 0 ? SAVE_RING : SAVE_TABLE);
     }
+    return wentBack;
   }
 
   private void saveWithin(Duration delay) {

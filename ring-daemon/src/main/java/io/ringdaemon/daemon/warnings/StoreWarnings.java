@@ -115,9 +115,8 @@ public final class StoreWarnings implements Feature {
                 noted.store(),
                 Collections.max(lines.values()),
                 String.join("; ", lines.keySet())),
-        "All changes since the backup are lost. A cron job can repeat its turn, a service can run"
-            + " twice until its lease ends, and a lock can be granted while its former holder still"
-            + " works.",
+        "Daemons that kept running write back the jobs and locks that they have seen. All other"
+            + " changes since the backup are lost. If no daemon kept running, work can run twice.",
         "Check your jobs, pauses and locks. To start afresh on purpose, see docs/store-failures.md, \"After a restore\". "
             + howToEnd(noted));
   }

@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.daemon.cli.EmbeddedDaemon;
 import io.ringdaemon.daemon.cli.Outcome;
@@ -23,6 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoreRestoreIT {
   private static final Duration LONG = Duration.ofMinutes(3);
   private static final String NOTE = "collectors/default/restored";
+  private static final String LOCK = "/v1/kv/service/db/leader";
+  private static final String JOBS = "/api/v1/jobs";
+  private static final String BEGIN = JOBS + "/daily/begin?every=24h";
   private static final String HEALTH = "/api/v1/health";
 
   @TempDir Path folder;
@@ -49,7 +53,6 @@ class StoreRestoreIT {
       DaemonProcess newcomer = cluster.add("newcomer", DaemonProcess.freePort(), options);
       awaitWarning(cluster, newcomer);
 
-      beginDailyJob(cluster, first); // the same turn again
       for (DaemonProcess node : cluster.nodes) {
         cluster.until(
             LONG,
@@ -67,6 +70,47 @@ class StoreRestoreIT {
       first.start();
       awaitWarning(cluster, first);
     }
+  }
+
+  /** The daemons don't gossip, and the second one starts only after the restore. */
+  @Test
+  void noTurnOrLockThatARunningDaemonHasSeenIsGrantedAgain() throws Exception {
+    try (StoreProcess store = StoreProcess.start("etcd", folder);
+        Cluster cluster = EmbeddedDaemon.cluster(folder)) {
+      List<String> options = new ArrayList<>(List.of("--set=locks.enabled=true"));
+      store.settings().forEach(option -> options.add("--set=rings.default.kvstore." + option));
+      DaemonProcess running = cluster.add("running", DaemonProcess.freePort(), options);
+      DaemonProcess stopped = cluster.add("stopped", DaemonProcess.freePort(), options);
+      cluster.settled(cluster.nodes, LONG);
+      running.change("PUT", "/v1/kv/setting", "old");
+      Path backup = folder.resolve("backup");
+      store.server().snapshot(backup);
+      String holder = session(stopped);
+      assertThat(stopped.change("PUT", LOCK + "?acquire=" + holder, "").asBoolean()).isTrue();
+      stopped.change("POST", BEGIN + "&holder=first", "");
+      running.change("PUT", "/v1/kv/setting", "new");
+      cluster.until(LONG, "it has seen the run", () -> running.page(JOBS).contains("daily"));
+      stopped.terminate();
+      stopped.end();
+
+      store.server().restore(backup);
+      stopped.start();
+      for (DaemonProcess node : List.of(stopped, running)) {
+        assertThat(node.change("PUT", LOCK + "?acquire=" + session(node), "").asBoolean())
+            .isFalse();
+        assertThatThrownBy(() -> node.change("POST", BEGIN + "&holder=second", ""))
+            .hasMessageContaining("409");
+      }
+      awaitWarning(cluster, running);
+      assertThat(running.page("/v1/kv/setting?raw")).isEqualTo("old");
+      assertThat(running.change("PUT", LOCK + "?release=" + holder, "").asBoolean()).isTrue();
+    }
+  }
+
+  private static String session(DaemonProcess node) throws Exception {
+    return node.change("PUT", "/v1/session/create", "{\"TTL\":\"10m\",\"NodeChecks\":[]}")
+        .required("ID")
+        .asString();
   }
 
   /** A run of the referee has found this, with the seed 10302. */
@@ -124,7 +168,7 @@ class StoreRestoreIT {
 
   private static void beginDailyJob(Cluster cluster, DaemonProcess node) throws Exception {
     cluster.settled(cluster.nodes, LONG);
-    node.change("POST", "/api/v1/jobs/daily/begin?every=24h", "");
+    node.change("POST", BEGIN, "");
   }
 
   private static void awaitWarning(Cluster cluster, DaemonProcess node) {

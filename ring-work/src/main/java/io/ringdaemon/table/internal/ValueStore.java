@@ -22,6 +22,11 @@ public interface ValueStore {
         }
 
         @Override
+        public <V extends Mergeable<V>> Optional<V> takeLost(Key<V> key) {
+          return Optional.empty();
+        }
+
+        @Override
         public long storedBytes(Key<?> key) {
           return 0;
         }
@@ -45,6 +50,12 @@ public interface ValueStore {
 
   /** A time after the dates of all lost changes of a key that this node has seen. */
   Instant lostUntil(String key);
+
+  /**
+   * Once after each restore: the last value that this process saw before it. That value has no
+   * entries if the process has started since.
+   */
+  <V extends Mergeable<V>> Optional<V> takeLost(Key<V> key);
 
   /** The size of the last known value, which is compressed. */
   long storedBytes(Key<?> key);
