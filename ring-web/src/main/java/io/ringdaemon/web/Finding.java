@@ -162,6 +162,14 @@ public record Finding(
         code, level, name, tag, what, effect, action, forget, command, hosts, reporting, details);
   }
 
+  /** A notice has no tag. */
+  public Finding atLevel(Level next) {
+    String nextTag = next == Level.NOTICE ? "" : tag;
+    return new Finding(
+        code, next, subject, nextTag, what, effect, action, forget, command, hosts, reporting,
+        details);
+  }
+
   public Finding withText(String newWhat, String newEffect, String newAction) {
     return new Finding(
         code, level, subject, tag, newWhat, newEffect, newAction, forget, command, hosts, reporting,

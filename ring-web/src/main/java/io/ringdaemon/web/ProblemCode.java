@@ -1,6 +1,8 @@
 package io.ringdaemon.web;
 
 import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The kinds of problems. Their words are in the API, in metrics and in events of hooks, so they
@@ -87,6 +89,34 @@ public enum ProblemCode {
 
   public Scope scope() {
     return scope;
+  }
+
+  /** The code with this {@link #word}. */
+  public static Optional<ProblemCode> named(String word) {
+    return Stream.of(values()).filter(it -> it.word().equals(word)).findFirst();
+  }
+
+  /**
+   * Whether the cause lies on the host that reports it. Otherwise the reports of all daemons are
+   * one alert.
+   */
+  public boolean isOfOneHost() {
+    return switch (this) {
+      case STORE_UNAVAILABLE,
+          STORE_FOREIGN,
+          TWO_LEADERS,
+          SAMPLES_UNDELIVERED,
+          LABEL_COLLISION,
+          PAIR_SHARES_TARGETS,
+          TARGETS_UNSCRAPED ->
+          false;
+      default -> scope == Scope.NODE;
+    };
+  }
+
+  /** Whether it is never more than a notice. */
+  public boolean isNotice() {
+    return compareTo(UNEVEN_LAYOUT) >= 0;
   }
 
   /** Whether its subject is a job, a pool or an election. */

@@ -3,6 +3,7 @@ package io.ringdaemon.web;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param members this node first, then the other hosts by name, including those that are down or
  *     have left. Empty without gossip
  * @param summaries of the features that have something to show
+ * @param silences those that haven't ended
  */
 public record Snapshot(
     NodeStatus node,
@@ -22,7 +24,8 @@ public record Snapshot(
     List<PartitionRingStatus> partitionRings,
     List<MemberStatus> members,
     Summaries summaries,
-    HostPlans plans) {
+    HostPlans plans,
+    List<Silence> silences) {
   /**
    * Made when they are first read. That means looking at every job and pool, and most requests
    * don't need it.
@@ -45,6 +48,19 @@ public record Snapshot(
 
   public List<Feature.Summary> features() {
     return summaries.get();
+  }
+
+  /** The same, but each problem of a feature is replaced, given the feature's title. */
+  public Snapshot withFeatureProblems(BiFunction<String, Finding, Finding> change) {
+    Supplier<List<Feature.Summary>> changed =
+        () ->
+            features().stream()
+                .map(it ->
+                    it.withProblems(
+                        it.problems().stream().map(one -> change.apply(it.title(), one)).toList()))
+                .toList();
+    return new Snapshot(
+        node, rings, partitionRings, members, new Summaries(changed), plans, silences);
   }
 
   /** The worst first. */

@@ -213,6 +213,8 @@ public final class FakeService implements Service {
         Optional.of("has just started").filter(any -> loading));
   }
 
+  public final List<Silence> silences = new ArrayList<>();
+
   @Override
   public Snapshot snapshot() {
     return new Snapshot(
@@ -227,7 +229,8 @@ public final class FakeService implements Service {
           public Map<String, Instant> maintenance() {
             return Map.copyOf(maintenance);
           }
-        });
+        },
+        List.copyOf(silences));
   }
 
   @Override

@@ -23,6 +23,7 @@ import io.ringdaemon.feature.lead.LeadCommand;
 import io.ringdaemon.feature.pools.commands.PoolCommand;
 import io.ringdaemon.feature.pools.commands.WorkCommand;
 import io.ringdaemon.feature.registrations.RegisterCommand;
+import io.ringdaemon.feature.silences.SilenceCommand;
 import io.ringdaemon.feature.snapshots.SnapshotCommand;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
@@ -90,6 +91,7 @@ public final class Main extends CliCommand {
               "Operate",
               List.of(
                   StatusCommand.class,
+                  SilenceCommand.class,
                   MembersCommand.class,
                   LeaderCommand.class,
                   ElectionsCommand.class,

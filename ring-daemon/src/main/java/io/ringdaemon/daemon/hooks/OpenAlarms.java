@@ -78,8 +78,7 @@ final class OpenAlarms {
   private static Stream<ProblemReport> report(Line line) {
     Finding.Level level =
         line.level.equals("critical") ? Finding.Level.ALARM : Finding.Level.WARNING;
-    return Stream.of(ProblemCode.values())
-        .filter(it -> it.word().equals(line.code))
+    return ProblemCode.named(line.code).stream()
         .map(it -> new Finding(it, level, "", line.what, "", ""))
         .map(it ->
             new ProblemReport(

@@ -15,7 +15,7 @@ import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.Service;
 import io.ringdaemon.web.Snapshot;
 import io.ringdaemon.web.api.Json;
-import io.ringdaemon.web.health.ProblemList;
+import io.ringdaemon.web.health.Judge;
 import io.ringdaemon.web.health.StateOfWork;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Response;
@@ -116,14 +116,14 @@ public final class ProblemHooks implements Feature {
     configured.get().forEach(hook -> hooks.putIfAbsent(OpenAlarms.idOf(hook), hook));
     receivers.keySet().retainAll(hooks.keySet());
     Snapshot now = daemon.snapshot();
-    ProblemList list = ProblemList.of(now, daemon.gossip());
-    Collection<ProblemReport> present = ProblemReport.of(now, list);
+    var judge = new Judge(now, daemon.gossip());
+    Collection<ProblemReport> present = ProblemReport.of(now, judge);
     var seen =
         new Round(
             now,
             present,
-            new HiddenProblems(now, list.downHosts(), present),
-            new StateOfWork(now, list));
+            new HiddenProblems(now, judge.found().downHosts(), present),
+            judge.work());
     hooks.forEach((id, hook) -> receivers.computeIfAbsent(id, Receiver::new).update(hook, seen));
     saveAlarms();
   }

@@ -6,13 +6,12 @@ import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Snapshot;
-import io.ringdaemon.web.health.ProblemList;
+import io.ringdaemon.web.health.Judge;
 import io.ringdaemon.web.health.ProblemList.Problem;
 import io.ringdaemon.web.health.ProblemList.Source;
 import io.ringdaemon.web.health.StateOfWork;
-import io.ringdaemon.web.health.StateOfWork.Note;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +45,7 @@ record ProblemReport(
   /** Says which reports are about the same problem, although its text changes. */
   record Key(ProblemCode code, String subject) {}
 
-  /** The level and the effect follow from {@link StateOfWork}. */
+  /** The level and the effect come from the {@link Judge}. */
   record Text(Finding.Level level, String what, String effect, String action) {
     static Text of(Finding finding) {
       return new Text(
@@ -91,52 +90,35 @@ record ProblemReport(
     return new Key(finding.code(), subject);
   }
 
-  /** One for each key. A host that is down in several rings is reported for the first of them. */
-  static Collection<ProblemReport> of(Snapshot now, ProblemList list) {
-    Set<String> planned = now.plans().maintenance().keySet();
-    Set<String> away = list.downHosts();
-    away.addAll(planned);
+  /** One for each key. A host that is down in several rings is reported for the worst of them. */
+  static Collection<ProblemReport> of(Snapshot now, Judge judge) {
     boolean isDeputy = isDeputy(now);
-    boolean lacksLeader = lacksLeader(now);
-    boolean stalls =
-        list.problems().anyMatch(it -> it.finding().code() == ProblemCode.HOST_STALLING);
-    var work = new StateOfWork(now, list);
-    String undo = work.undoOfDrain();
+    String undo = judge.work().undoOfDrain();
+    String cutOff = judge.work().mayBeCutOff() ? now.node().name() : "";
     Map<Key, ProblemReport> reports = new LinkedHashMap<>();
-    for (Problem problem : list.problems().filter(it -> it.finding().isWarning()).toList()) {
-      Finding finding = problem.finding();
-      Optional<RingStatus> led = ledRing(now, problem);
+    for (Judge.Case one : judge.cases()) {
       boolean isOurs =
-          !isConsequence(finding, away, planned)
-              && !(stalls && followsStalls(finding))
-              && !(lacksLeader && repeatsMissingLeader(problem, led))
-              && (finding.code().scope() == ProblemCode.Scope.NODE
-                  || led.map(RingStatus::selfLeads).orElse(isDeputy));
-      Note note = work.noteOn(finding);
-      List<ProblemReport> found = new ArrayList<>();
-      if (finding.code() == ProblemCode.HOST_DOWN) {
-        String self = work.mayBeCutOff() ? now.node().name() : "";
-        for (String subject : problem.subjects()) {
-          boolean isExcused = planned.contains(subject) || subject.equals(self);
-          Text text = ofDown(subject, finding, note, self).withUndo(undo);
-          found.add(new ProblemReport(subject, finding, text, isOurs && !isExcused));
-        }
-      } else {
-        List<Finding> parts = finding.reporting().parts();
-        for (Finding part :
-            parts.isEmpty() ? List.of(finding.withSubject(problem.subject())) : parts) {
-          Text text =
-              new Text(
-                  note.level(),
-                  part.what(),
-                  sentences(note.work(), part.effect()),
-                  part.actionInTerminal());
-          found.add(new ProblemReport(part.subject(), part, text.withUndo(undo), isOurs));
-        }
-      }
-      found.forEach(it -> reports.merge(it.key(), it, ProblemReport::merged));
+          !one.isExplained()
+              && (one.code().scope() == ProblemCode.Scope.NODE
+                  || ledRing(now, one.problem()).map(RingStatus::selfLeads).orElse(isDeputy));
+      Finding finding = one.finding();
+      Text text =
+          one.code() == ProblemCode.HOST_DOWN
+              ? ofDown(one, cutOff)
+              : new Text(
+                  one.level(),
+                  finding.what(),
+                  sentences(one.note().work(), finding.effect()),
+                  finding.actionInTerminal());
+      var report = new ProblemReport(one.subject(), finding, text.withUndo(undo), isOurs);
+      reports.merge(report.key(), report, ProblemReport::merged);
     }
     return reports.values();
+  }
+
+  /** Of all that is reported, only a silenced problem is a notice. */
+  boolean isSilenced() {
+    return text.level == Finding.Level.NOTICE;
   }
 
   /**
@@ -144,27 +126,20 @@ record ProblemReport(
    *
    * @param cutOff this host, if it may be the one that is cut off; otherwise empty
    */
-  private static Text ofDown(String subject, Finding down, Note note, String cutOff) {
+  private static Text ofDown(Judge.Case one, String cutOff) {
+    String subject = one.subject();
+    Finding down = one.finding();
     boolean isHost = down.hosts().contains(subject);
     if (isHost && !cutOff.isEmpty()) {
       String what = "%s doesn't hear from %s.".formatted(cutOff, subject);
-      return new Text(note.level(), what, note.work(), down.actionInTerminal());
+      return new Text(one.level(), what, one.note().work(), down.actionInTerminal());
     }
     String what = isHost && down.hosts().size() > 1 ? subject + " is down." : down.what();
-    return new Text(note.level(), what, down.effect(), down.actionInTerminal());
+    return new Text(one.level(), what, down.effect(), down.actionInTerminal());
   }
 
   static String sentences(String... texts) {
     return Stream.of(texts).filter(it -> !it.isEmpty()).collect(Collectors.joining(" "));
-  }
-
-  /**
-   * Hosts that stall are suspected again and again, and miss the leader for a moment. One that
-   * really fails is soon down, and a leader that is really missing soon stops work.
-   */
-  private static boolean followsStalls(Finding finding) {
-    return finding.code() == ProblemCode.HOST_SUSPECT
-        || (finding.code() == ProblemCode.NO_LEADER && !finding.stopsWork());
   }
 
   static boolean lacksLeader(Snapshot now) {
@@ -173,7 +148,11 @@ record ProblemReport(
 
   /** The more important of two reports with one key. Its text names both. */
   private ProblemReport merged(ProblemReport later) {
-    if (!later.isOurs || finding.code() == ProblemCode.HOST_DOWN) {
+    if (finding.code() == ProblemCode.HOST_DOWN) {
+      Text worst = later.text.level.compareTo(text.level) > 0 ? later.text : text;
+      return new ProblemReport(subject, finding, worst, isOurs, kinds, hosts);
+    }
+    if (!later.isOurs) {
       return this;
     }
     if (!isOurs) {
@@ -182,7 +161,12 @@ record ProblemReport(
     String what =
         text.what.contains(later.text.what) ? text.what : sentences(text.what, later.text.what);
     ProblemReport graver = later.severity().compareTo(severity()) > 0 ? later : this;
-    Text both = new Text(graver.text.level, what, graver.text.effect, graver.text.action);
+    Text both =
+        new Text(
+            Collections.max(List.of(text.level, later.text.level)),
+            what,
+            graver.text.effect,
+            graver.text.action);
     return new ProblemReport(subject, graver.finding, both, true, kinds, hosts)
         .withKindsOf(later)
         .withHostsOf(later);
@@ -226,25 +210,6 @@ record ProblemReport(
   /** Whether work that had stopped then runs now, although it still has the problem. */
   boolean runsAgainAfter(ProblemReport other) {
     return finding.code().isOfWork() && other.isGraverThan(this);
-  }
-
-  /**
-   * What an absent host costs needs no message of its own, unless that is the leader. Work that
-   * should have moved by now names no host, so it is reported.
-   */
-  private static boolean isConsequence(Finding finding, Set<String> away, Set<String> planned) {
-    return switch (finding.code()) {
-      case HOST_DOWN, NO_LEADER -> false;
-      case TOO_FEW_REPLICAS -> !planned.isEmpty() && finding.level() == Finding.Level.WARNING;
-      default -> !finding.hosts().isEmpty() && away.containsAll(finding.hosts());
-    };
-  }
-
-  /** Without a leader, all work stops, and this host's copy of the jobs and pools may be old. */
-  private static boolean repeatsMissingLeader(Problem problem, Optional<RingStatus> led) {
-    ProblemCode code = problem.finding().code();
-    return problem.part().source() == Source.FEATURE
-        && (code == ProblemCode.NO_LEADER || (code.isOfWork() && led.isEmpty()));
   }
 
   /**

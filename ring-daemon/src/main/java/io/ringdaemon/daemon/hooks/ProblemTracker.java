@@ -4,6 +4,7 @@ import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -18,6 +19,8 @@ import java.util.function.Predicate;
  * in another way, or if work that had stopped runs again. Its end is announced only to a hook that
  * has heard of it. A problem that was due and ended before the hook could be told gets one message,
  * about its end. Nothing else is queued: each message is made from the problems as they are then.
+ *
+ * <p>A silenced problem gets no message, and stays open. It is announced when its silence ends.
  *
  * <p>Not knowing is no repair. An alarm stays open while its problem is hidden, see {@link
  * HiddenProblems}. One from before a restart ends only once the daemon has been ready, with a
@@ -84,6 +87,7 @@ final class ProblemTracker {
     ProblemReport sent; // in the last message; only counts while it is open
     long round; // for the ID of its next message
     boolean isListed; // in the last update
+    boolean wasSilenced; // since its last message, so it is announced again when that ends
     Duration lasted = Duration.ZERO; // while it was this daemon's to report
     Duration gone = Duration.ZERO; // zero while it is listed or hidden
     Duration changed = Duration.ZERO; // for how long its severity has differed from the one sent
@@ -113,7 +117,7 @@ final class ProblemTracker {
     }
 
     boolean isStartDue() {
-      if (!isListed) {
+      if (!isListed || latest.isSilenced()) {
         return false;
       }
       if (isOpen() && latest.runsAgainAfter(sent)) {
@@ -121,6 +125,7 @@ final class ProblemTracker {
       }
       boolean isNews =
           !isOpen()
+              || wasSilenced
               || latest.failsInAnotherWayThan(sent)
               || (latest.isGraverThan(sent) && changed.compareTo(QUIET) >= 0);
       return isNews && latest.isOurs() && hasLasted();
@@ -214,6 +219,12 @@ final class ProblemTracker {
     } else if (report.isOurs()) {
       alarm.lasted = alarm.lasted.plus(elapsed);
     }
+    if (report.isSilenced()) {
+      alarm.wasSilenced = true;
+      // A level that rises for a moment doesn't break the silence.
+      alarm.lasted = Collections.min(List.of(alarm.lasted, LASTING.minus(QUIET)));
+      alarm.state = alarm.state == State.OWED ? State.UNTOLD : alarm.state;
+    }
     boolean differs =
         report.isGraverThan(alarm.sent)
             || (report.runsAgainAfter(alarm.sent) && !informed.isZero());
@@ -254,7 +265,8 @@ final class ProblemTracker {
     // return. So the end waits until such work runs, or has been announced.
     boolean hasUntoldStop =
         alarms.values().stream()
-            .anyMatch(it -> it.isListed && !it.isOpen() && it.latest.finding().stopsWork());
+            .filter(it -> it.isListed && !it.isOpen() && !it.latest.isSilenced())
+            .anyMatch(it -> it.latest.finding().stopsWork());
     Predicate<Alarm> isEndDue =
         it -> it.isEndDue() && (!hasUntoldStop || it.gone.compareTo(LASTING.plus(QUIET)) >= 0);
     return message(Alarm::isStartDue)
@@ -300,6 +312,7 @@ final class ProblemTracker {
         alarm.state = State.OPEN;
       }
       alarm.changed = Duration.ZERO;
+      alarm.wasSilenced = false;
       alarm.round = round + 1; // receivers drop a message whose ID they know
     }
   }

@@ -14,6 +14,7 @@ import io.ringdaemon.feature.pairs.WriteRequests;
 import io.ringdaemon.feature.pairs.WriteRequests.Series;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.health.Judge;
 import io.ringdaemon.web.health.ProblemList;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -114,7 +115,8 @@ class AllFeaturesTest {
   }
 
   private List<String> warnings() {
-    return ProblemList.of(daemon.snapshot(), daemon.gossip())
+    return new Judge(daemon.snapshot(), daemon.gossip())
+        .problems()
         .problems()
         .map(ProblemList.Problem::finding)
         .filter(Finding::isWarning)

@@ -48,6 +48,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -500,6 +501,14 @@ final class OpenApiTest {
             "DELETE /api/v1/drain")) {
       calls.add(new Call(call, call.replaceAll(".* ", "")));
     }
+    String silence = "/api/v1/silences/host_down?subject=gone";
+    for (String body : List.of("{\"for\": \"2h\", \"reason\": \"why\"}", "{\"for\": \"721h\"}")) {
+      calls.add(new Call("PUT /api/v1/silences/{code}", silence, Map.of(), body));
+    }
+    calls.add(new Call("GET /api/v1/silences", "/api/v1/silences"));
+    calls.add(new Call("GET /silences", "/silences"));
+    calls.addAll(Collections.nCopies(2, new Call("DELETE /api/v1/silences/{code}", silence)));
+    calls.add(new Call("POST /silences", "/silences", FORM, "code=job_failing&for=1s"));
     String read = "{\"action\": \"read\", \"transfer\": 1}";
     calls.add(new Call("POST /api/v1/snapshot/{table}", "/api/v1/snapshot/rings", Map.of(), read));
     calls.add(new Call("POST /api/v1/snapshot/{table}", "/api/v1/snapshot/none", Map.of(), read));

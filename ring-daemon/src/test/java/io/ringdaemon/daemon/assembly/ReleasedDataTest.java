@@ -6,6 +6,7 @@ import io.ringdaemon.FreePorts;
 import io.ringdaemon.LoopbackConfig;
 import io.ringdaemon.daemon.harness.Requests;
 import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.health.Judge;
 import io.ringdaemon.web.health.ProblemList;
 import java.io.IOException;
 import java.net.URI;
@@ -94,7 +95,7 @@ final class ReleasedDataTest {
   /** The work in the data is old and some hosts are missing, so only the node's problems count. */
   static void assertNoProblemWithItsData(Daemon daemon) {
     eventually(() ->
-        assertThat(ProblemList.of(daemon.snapshot(), daemon.gossip()).problems())
+        assertThat(new Judge(daemon.snapshot(), daemon.gossip()).problems().problems())
             .map(ProblemList.Problem::finding)
             .filteredOn(it -> it.isWarning() && it.code().scope() == ProblemCode.Scope.NODE)
             .isEmpty());

@@ -14,7 +14,7 @@ import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.Snapshot;
 import io.ringdaemon.web.Views;
-import io.ringdaemon.web.health.ProblemList;
+import io.ringdaemon.web.health.Judge;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,7 +50,7 @@ class ProblemReportTest {
 
   private List<ProblemReport> ours() {
     Snapshot now = service.snapshot();
-    return ProblemReport.of(now, ProblemList.of(now, Optional.empty())).stream()
+    return ProblemReport.of(now, new Judge(now, Optional.empty())).stream()
         .filter(ProblemReport::isOurs)
         .toList();
   }

@@ -7,6 +7,7 @@ import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Service;
 import io.ringdaemon.web.Snapshot;
+import io.ringdaemon.web.health.Judge;
 import io.ringdaemon.web.health.ProblemList;
 import io.ringdaemon.web.health.ProblemList.Part;
 import io.ringdaemon.web.health.ProblemList.Source;
@@ -52,8 +53,12 @@ final class HealthApi {
 
   Response health(Request request) {
     Snapshot now = state.snapshot();
+    var judge = new Judge(now, state.gossip());
     List<Part> parts =
-        request.isLimited() ? ownParts(now, request) : ProblemList.of(now, state.gossip()).parts();
+        (request.isLimited()
+                ? new ProblemList(ownParts(now, request)).map(judge::judged)
+                : judge.problems())
+            .parts();
     List<Part> ofNode = parts.stream().filter(it -> !isRing(it)).toList();
     return Json.response(
         200,
@@ -116,8 +121,9 @@ final class HealthApi {
   }
 
   /** The status of a ring: healthy, warning or critical. */
-  static String status(RingStatus ring, NodeStatus node) {
-    return status(Verdict.of(ring, node).aboutRing().stream());
+  static String status(RingStatus ring, NodeStatus node, Judge judge) {
+    return status(
+        Verdict.of(ring, node).aboutRing().stream().map(it -> judge.judged(ring.name(), it)));
   }
 
   /** The worst level; notices are no reason to worry. */

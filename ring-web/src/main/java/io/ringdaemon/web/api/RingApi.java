@@ -3,9 +3,9 @@ package io.ringdaemon.web.api;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.DaemonState;
-import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Snapshot;
+import io.ringdaemon.web.health.Judge;
 import io.ringdaemon.web.http.Body;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
@@ -13,6 +13,7 @@ import io.ringdaemon.web.http.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -59,21 +60,22 @@ final class RingApi {
 
   Response rings(Request request) {
     Snapshot now = state.snapshot();
+    var judge = new Judge(now, Optional.empty());
     return Json.response(
         200,
         new Rings(
             now.rings().stream()
                 .filter(ring -> LimitedRoutes.shows(request, ring.ring()))
-                .map(ring -> summary(ring, now.node()))
+                .map(ring -> summary(ring, HealthApi.status(ring, now.node(), judge)))
                 .toList()));
   }
 
-  private static Summary summary(RingStatus status, NodeStatus node) {
+  private static Summary summary(RingStatus status, String health) {
     Ring ring = status.ring();
     return new Summary(
         status.name(),
         ring.version(),
-        HealthApi.status(status, node),
+        health,
         status.leaderId().orElse(null),
         ring.instances().size(),
         (int) ring.instances().stream().filter(one -> one.health().well()).count(),
@@ -84,7 +86,13 @@ final class RingApi {
 
   private String sharedSummary(RingStatus status) {
     return summaries.of(
-        status, "summary", now -> Json.write(summary(now, state.snapshot().node())));
+        status,
+        "summary",
+        ring -> {
+          Snapshot now = state.snapshot();
+          var judge = new Judge(now, Optional.empty());
+          return Json.write(summary(ring, HealthApi.status(ring, now.node(), judge)));
+        });
   }
 
   /** As JSON, after a change if the client waits for one, or as a stream of changes. */

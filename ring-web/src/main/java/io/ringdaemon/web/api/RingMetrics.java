@@ -14,11 +14,10 @@ import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
-import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Service;
 import io.ringdaemon.web.Snapshot;
-import io.ringdaemon.web.health.ProblemList;
+import io.ringdaemon.web.health.Judge;
 import io.ringdaemon.web.health.Replicas;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +38,7 @@ final class RingMetrics implements MultiCollector {
   private static final int MAX_ZONES = 32;
 
   /** Gauges of a scrape, by name. */
-  private static final class Gauges {
+  static final class Gauges {
     private final Map<String, GaugeSnapshot.Builder> byName = new LinkedHashMap<>();
 
     void add(String name, String help, double value, String... labels) {
@@ -83,7 +82,7 @@ final class RingMetrics implements MultiCollector {
             Stream.concat(node.problems().stream(), snapshot.featureProblems().stream())
                 .filter(Finding::needsAttention)
                 .count());
-    problems(gauges, ProblemList.of(snapshot, state.gossip()));
+    ProblemMetrics.add(gauges, snapshot, new Judge(snapshot, state.gossip()));
     for (RingStatus status : snapshot.rings()) {
       members(gauges, status);
       leader(gauges, status);
@@ -100,23 +99,6 @@ final class RingMetrics implements MultiCollector {
                   peer.name()));
     }
     return gauges.snapshots();
-  }
-
-  private static void problems(Gauges gauges, ProblemList list) {
-    Map<Map.Entry<ProblemCode, Finding.Level>, Integer> counts = new LinkedHashMap<>();
-    counts.put(Map.entry(ProblemCode.HOST_DOWN, Finding.Level.ALARM), 0); // so that a sum exists
-    list.problems()
-        .map(ProblemList.Problem::finding)
-        .forEach(it -> counts.merge(Map.entry(it.code(), it.level()), 1, Integer::sum));
-    counts.forEach((kind, count) ->
-        gauges.add(
-            "ring_daemon_problems",
-            "Problems that status shows, by code and level.",
-            count,
-            "code",
-            kind.getKey().word(),
-            "level",
-            kind.getValue().apiWord()));
   }
 
   private static void partitions(Gauges gauges, PartitionRingStatus status) {

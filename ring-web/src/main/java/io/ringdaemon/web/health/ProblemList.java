@@ -15,14 +15,14 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * All problems that a node knows of. The pages, the API, {@code status}, the metrics and the hook
- * {@code on_problem} show only this list, so they always agree on what is wrong. The level of a
- * message follows from {@link StateOfWork}.
+ * All problems that a node knows of, by where they were found. {@link Judge} gives them their
+ * levels.
  */
 public record ProblemList(List<Part> parts) {
   /** The seconds that changes may take to arrive, before that is a notice, and a warning. */
@@ -57,21 +57,22 @@ public record ProblemList(List<Part> parts) {
 
     /** The subjects of its messages. Each listed name and each host that is down gets its own. */
     public List<String> subjects() {
-      if (!finding.reporting().parts().isEmpty()) {
-        return finding.reporting().parts().stream().map(Finding::subject).toList();
-      }
-      return finding.code() != ProblemCode.HOST_DOWN || finding.hosts().isEmpty()
-          ? List.of(subject())
-          : finding.hosts().stream().map(it -> it.isEmpty() ? subject() : it).toList();
+      return subjectsOf(finding, part.name);
     }
   }
 
-  public static ProblemList of(Snapshot now, Optional<GossipStatus> gossip) {
-    return of(now, gossip, ring -> Verdict.of(ring, now.node()));
+  /** See {@link Problem#subjects}. {@code owner}: the name of its part. */
+  public static List<String> subjectsOf(Finding finding, String owner) {
+    if (!finding.reporting().parts().isEmpty()) {
+      return finding.reporting().parts().stream().map(Finding::subject).toList();
+    }
+    String subject = finding.subject().isEmpty() ? owner : finding.subject();
+    return finding.code() != ProblemCode.HOST_DOWN || finding.hosts().isEmpty()
+        ? List.of(subject)
+        : finding.hosts().stream().map(it -> it.isEmpty() ? subject : it).toList();
   }
 
-  /** For a caller that has the verdicts already. */
-  public static ProblemList of(
+  static ProblemList of(
       Snapshot now, Optional<GossipStatus> gossip, Function<RingStatus, Verdict> verdicts) {
     List<Part> rings = new ArrayList<>();
     for (RingStatus ring : now.rings()) {
@@ -99,9 +100,10 @@ public record ProblemList(List<Part> parts) {
     parts.add(new Part(Source.MEMBERS, self, "", members.findings()));
     parts.add(
         new Part(Source.GOSSIP, self, "", gossip.flatMap(ProblemList::slow).stream().toList()));
+    var planned = new PlannedAbsence(now);
     return new ProblemList(List.copyOf(parts))
         .withFateOfWork(now)
-        .map(new PlannedAbsence(now)::worded);
+        .map((owner, finding) -> planned.worded(finding));
   }
 
   /** The first problem about each host that is down says what has become of that host's work. */
@@ -117,14 +119,19 @@ public record ProblemList(List<Part> parts) {
                 ? it.withText(
                     it.what(), (work.noteOn(it).work() + " " + it.effect()).strip(), it.action())
                 : it;
-    return map(told);
+    return map((owner, finding) -> told.apply(finding));
   }
 
-  private ProblemList map(UnaryOperator<Finding> change) {
+  /** {@code change} gets the name of the part, and a finding. */
+  public ProblemList map(BiFunction<String, Finding, Finding> change) {
     return new ProblemList(
         parts.stream()
             .map(it ->
-                new Part(it.source, it.name, it.path, it.findings.stream().map(change).toList()))
+                new Part(
+                    it.source,
+                    it.name,
+                    it.path,
+                    it.findings.stream().map(one -> change.apply(it.name, one)).toList()))
             .toList());
   }
 

@@ -45,7 +45,10 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
   public static Verdict of(RingStatus status, NodeStatus node) {
     var facts = RingCheck.Facts.of(status, node);
     List<Finding> own = new ArrayList<>(status.problems());
-    node.problems().stream().filter(Finding::isWarning).map(Verdict::ofNode).forEach(own::add);
+    node.problems().stream()
+        .filter(Finding::isWarning)
+        .map(it -> ofNode(it, node))
+        .forEach(own::add);
     List<Finding> findings = new ArrayList<>(inRing(facts));
     findings.addAll(status.own().store() ? 0 : findings.size(), own); // the store causes the rest
     findings.addAll(Differences.of(status.ring(), node.name()));
@@ -70,14 +73,16 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
     return List.copyOf(findings);
   }
 
-  private static Finding ofNode(Finding own) {
+  private static Finding ofNode(Finding own, NodeStatus node) {
     return new Finding(
-        own.code(),
-        own.level(),
-        NODE_PROBLEM,
-        "This node: " + own.what(),
-        own.effect(),
-        own.action());
+            own.code(),
+            own.level(),
+            NODE_PROBLEM,
+            "This node: " + own.what(),
+            own.effect(),
+            own.action())
+        .withSubject(own.subject().isEmpty() ? node.name() : own.subject())
+        .stoppingWorkIf(own.stopsWork());
   }
 
   private static Finding empty(RingStatus status) {

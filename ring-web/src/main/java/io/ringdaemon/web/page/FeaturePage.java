@@ -146,7 +146,12 @@ public record FeaturePage(
 
   View view(PageData data, Address shown, Optional<Outcome> outcome) {
     Optional<String> doubt = whyOutdated.or(() -> Uncertainty.of(data.snapshot()));
-    List<Finding> all = doubt.map(this::doubted).orElse(findings);
+    List<Finding> judged =
+        findings.stream()
+            .map(it -> data.judge().judged(feature.title(), it))
+            .sorted(Comparator.comparing(Finding::level).reversed())
+            .toList();
+    List<Finding> all = doubt.map(why -> doubted(judged, why)).orElse(judged);
     List<Finding> notices =
         all.stream().allMatch(FeaturePage::isNotice)
             ? all.stream().skip(1).toList()
@@ -175,7 +180,7 @@ public record FeaturePage(
   }
 
   /** Without anything green, and with the reason first, unless a problem gives it already. */
-  private List<Finding> doubted(String why) {
+  private static List<Finding> doubted(List<Finding> findings, String why) {
     boolean isExplained = findings.stream().anyMatch(it -> it.code() == ProblemCode.NO_LEADER);
     return Stream.concat(
             Stream.of(Uncertainty.banner(why)).filter(any -> !isExplained),

@@ -18,14 +18,24 @@ import java.util.stream.Stream;
 
 /** All problems that this node knows of, with effect and remedy, and what it found healthy. */
 public record HealthPage(
-    Frame frame, Finding worst, List<Problem> consequences, int wrong, List<Part> parts) {
+    Frame frame,
+    Finding worst,
+    String silence,
+    List<Problem> consequences,
+    int wrong,
+    List<Part> parts) {
   private static final String RINGS = "Rings";
   private static final String MEMBERS = "Members";
 
-  /** A part of the system and what was found there. {@code area}: all rings, or a feature. */
-  public record Part(String area, String name, String href, List<Finding> findings) {
-    Part(String name, String href, List<Finding> findings) {
-      this(name, name, href, findings);
+  /**
+   * A part of the system and what was found there.
+   *
+   * @param area all rings, or a feature
+   * @param owner see {@link ProblemList#subjectsOf}
+   */
+  public record Part(String area, String name, String owner, String href, List<Finding> findings) {
+    Part(String name, String owner, String href, List<Finding> findings) {
+      this(name, name, owner, href, findings);
     }
   }
 
@@ -42,13 +52,16 @@ public record HealthPage(
   }
 
   static HealthPage of(PageData data, Optional<GossipStatus> gossip) {
-    ProblemList list = data.problems(gossip);
+    ProblemList list = data.problems();
     List<Part> parts = list.parts().stream().map(it -> shown(it, data, gossip)).toList();
     List<Problem> problems = problems(data, gossip, list);
     Outage outage = Outage.of(data, list);
     return new HealthPage(
         Frame.of(data, "/health", "Health", alarm(problems)),
         problems.isEmpty() ? withoutProblems(data) : named(problems.getFirst()),
+        problems.isEmpty()
+            ? ""
+            : SilenceForm.href(problems.getFirst().finding, problems.getFirst().part.owner),
         problems.isEmpty() ? List.of() : problems.getFirst().consequences,
         problems.size(),
         parts.stream()
@@ -56,6 +69,7 @@ public record HealthPage(
                 new Part(
                     part.area,
                     part.name,
+                    part.owner,
                     part.href,
                     part.findings.stream()
                         .filter(it -> !outage.explains(it))
@@ -102,15 +116,25 @@ public record HealthPage(
     return switch (part.source()) {
       case NODE -> {
         String age = When.of(data.node().started(), data.now()).age();
-        yield new Part("This node", "/", orWell(found, Optional.of("Ready. Up for " + age + ".")));
+        yield new Part(
+            "This node",
+            part.name(),
+            "/",
+            orWell(found, Optional.of("Ready. Up for " + age + ".")));
       }
-      case RING -> new Part(RINGS, "Ring " + name, Paths.ring(part.name()), found);
+      case RING -> new Part(RINGS, "Ring " + name, part.name(), Paths.ring(part.name()), found);
       case PARTITION_RING ->
-          new Part(RINGS, "Partition ring " + name, Paths.partitionRing(part.name()), found);
-      case FEATURE -> new Part(part.name(), part.path(), found);
-      case MEMBERS -> new Part(MEMBERS, "/memberlist", orWell(found, members(data)));
+          new Part(
+              RINGS,
+              "Partition ring " + name,
+              part.name(),
+              Paths.partitionRing(part.name()),
+              found);
+      case FEATURE -> new Part(part.name(), part.name(), part.path(), found);
+      case MEMBERS -> new Part(MEMBERS, part.name(), "/memberlist", orWell(found, members(data)));
       case GOSSIP ->
-          new Part("Gossip", "/memberlist", orWell(found, gossip.map(HealthPage::delay)));
+          new Part(
+              "Gossip", part.name(), "/memberlist", orWell(found, gossip.map(HealthPage::delay)));
     };
   }
 
@@ -153,7 +177,7 @@ public record HealthPage(
           .filter(outage::explains)
           .forEach(takeover -> consequences.add(problem(feature.title(), takeover, data.now())));
     }
-    Part members = new Part(MEMBERS, "/memberlist", List.of());
+    Part members = new Part(MEMBERS, "", "/memberlist", List.of());
     problems.add(0, new Problem(members, outage.finding(data.now()), consequences));
     return problems;
   }
@@ -162,7 +186,7 @@ public record HealthPage(
     String what =
         "%s at %s.".formatted(Wording.sentence(takeover.text()), When.at(takeover.at(), now));
     return new Problem(
-        new Part(area, takeover.name(), takeover.href(), List.of()),
+        new Part(area, takeover.name(), "", takeover.href(), List.of()),
         Finding.banner(Level.NOTICE, "", what, "", ""),
         List.of());
   }

@@ -68,7 +68,7 @@ public record MembersPage(
       Optional<Outcome> outcome) {
     List<MemberRow> members = rows(data, data.snapshot().plans().wouldStop(data.snapshot()));
     Finding.Level harm =
-        data.problems(gossip)
+        data.problems()
             .problems()
             .map(ProblemList.Problem::finding)
             .filter(it -> OF_ABSENCE.contains(it.code()))

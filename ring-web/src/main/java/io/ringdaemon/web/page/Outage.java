@@ -12,9 +12,11 @@ import io.ringdaemon.web.health.Wording;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 
 /**
  * The hosts that are down, and not in maintenance. Together they are one problem, and each finding
@@ -23,7 +25,7 @@ import java.util.TreeMap;
  * @param hosts since when each is down, by the name of its node; or since when this daemon runs, if
  *     it has never heard that node
  */
-record Outage(Map<String, Instant> hosts, Instant started) {
+record Outage(Map<String, Instant> hosts, Instant started, Level level) {
   /** How much later than the leader this node may notice that a host is down. */
   private static final Duration DETECTION = Duration.ofMinutes(2);
 
@@ -36,7 +38,13 @@ record Outage(Map<String, Instant> hosts, Instant started) {
     all.stream().filter(MemberStatus::up).forEach(it -> hosts.remove(it.name()));
     hosts.keySet().retainAll(list.downHosts());
     hosts.keySet().removeIf(new PlannedAbsence(data.snapshot())::covers);
-    return new Outage(hosts, data.node().started());
+    Level level =
+        list.problems()
+            .map(ProblemList.Problem::finding)
+            .filter(it -> it.code() == ProblemCode.HOST_DOWN)
+            .map(Finding::level)
+            .reduce(Level.WARNING, BinaryOperator.maxBy(Comparator.naturalOrder()));
+    return new Outage(hosts, data.node().started(), level);
   }
 
   boolean explains(Finding finding) {
@@ -53,18 +61,19 @@ record Outage(Map<String, Instant> hosts, Instant started) {
     boolean single = hosts.size() == 1;
     Instant first = Collections.min(hosts.values());
     return new Finding(
-        ProblemCode.HOST_DOWN,
-        Level.ALARM,
-        hosts.size() + " down",
-        Wording.names(List.copyOf(hosts.keySet())) + (single ? " is down." : " are down."),
-        (single ? "It" : "The first one")
-            + (first.equals(started)
-                ? " hasn't answered since this daemon started at "
-                : " went down at ")
-            + When.at(first, now)
-            + ".",
-        single
-            ? "Check that host, its daemon and the network."
-            : "Check these hosts, their daemons and the network.");
+            ProblemCode.HOST_DOWN,
+            level,
+            hosts.size() + " down",
+            Wording.names(List.copyOf(hosts.keySet())) + (single ? " is down." : " are down."),
+            (single ? "It" : "The first one")
+                + (first.equals(started)
+                    ? " hasn't answered since this daemon started at "
+                    : " went down at ")
+                + When.at(first, now)
+                + ".",
+            single
+                ? "Check that host, its daemon and the network."
+                : "Check these hosts, their daemons and the network.")
+        .about(hosts.keySet());
   }
 }

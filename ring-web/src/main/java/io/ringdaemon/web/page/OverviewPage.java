@@ -58,7 +58,7 @@ public record OverviewPage(
   static OverviewPage of(PageData data, Optional<GossipStatus> gossip) {
     NodeStatus node = data.node();
     List<MemberRow> members = MembersPage.rows(data);
-    List<HealthPage.Problem> problems = HealthPage.problems(data, gossip, data.problems(gossip));
+    List<HealthPage.Problem> problems = HealthPage.problems(data, gossip, data.problems());
     List<HealthPage.Problem> shown =
         problems.stream().limit(MAX_PROBLEMS).map(OverviewPage::shortened).toList();
     Optional<String> doubt = Uncertainty.of(data.snapshot());

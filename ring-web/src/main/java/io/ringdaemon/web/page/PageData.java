@@ -10,6 +10,7 @@ import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Snapshot;
 import io.ringdaemon.web.health.ForgetDoubts;
+import io.ringdaemon.web.health.Judge;
 import io.ringdaemon.web.health.PartitionFindings;
 import io.ringdaemon.web.health.PlannedAbsence;
 import io.ringdaemon.web.health.ProblemList;
@@ -31,6 +32,7 @@ import java.util.Set;
 /**
  * What a page shows: a snapshot, and what is wrong with each of its rings.
  *
+ * @param snapshot its features' problems are judged already
  * @param verdicts by the name of the ring
  * @param mayChange whether the reader of the page is an operator
  * @param account of that reader; empty if not signed in
@@ -40,16 +42,25 @@ import java.util.Set;
 record PageData(
     Snapshot snapshot,
     Map<String, Verdict> verdicts,
+    Judge judge,
     boolean mayChange,
     String account,
     String root,
     boolean limited) {
   static PageData of(Snapshot snapshot, Request request) {
+    return of(snapshot, Optional.empty(), request);
+  }
+
+  /** For a page that lists all {@link #problems}, those of gossip too. */
+  static PageData of(Snapshot snapshot, Optional<GossipStatus> gossip, Request request) {
     Map<String, Verdict> verdicts = new HashMap<>();
     snapshot.rings().forEach(ring -> verdicts.put(ring.name(), Verdict.of(ring, snapshot.node())));
+    var judge =
+        new Judge(snapshot, gossip, ring -> Objects.requireNonNull(verdicts.get(ring.name())));
     return new PageData(
-        snapshot,
+        snapshot.withFeatureProblems(judge::judged),
         verdicts,
+        judge,
         request.mayChange(),
         request.account(),
         request.root(),
@@ -76,29 +87,26 @@ record PageData(
     return snapshot.members();
   }
 
-  ProblemList problems(Optional<GossipStatus> gossip) {
-    return ProblemList.of(snapshot, gossip, this::foundIn);
+  ProblemList problems() {
+    return judge.problems();
   }
 
   /** As a page words it. */
   Verdict verdict(RingStatus ring) {
-    Verdict verdict = foundIn(ring);
-    return new Verdict(worded(verdict.findings()), verdict.replicas());
+    Verdict verdict = Objects.requireNonNull(verdicts.get(ring.name()));
+    return new Verdict(worded(ring.name(), verdict.findings()), verdict.replicas());
   }
 
   List<Finding> findings(PartitionRingStatus ring) {
-    return worded(PartitionFindings.of(ring));
-  }
-
-  private Verdict foundIn(RingStatus ring) {
-    return Objects.requireNonNull(verdicts.get(ring.name()));
+    return worded(ring.name(), PartitionFindings.of(ring));
   }
 
   /** The worst first. A daemon that is starting calls nothing healthy. */
-  private List<Finding> worded(List<Finding> findings) {
+  private List<Finding> worded(String ring, List<Finding> findings) {
     Optional<Finding> doubt = Uncertainty.ofStart(snapshot).map(Uncertainty::banner);
     return findings.stream()
         .map(new PlannedAbsence(snapshot)::worded)
+        .map(it -> judge.judged(ring, it))
         .map(it -> it.level() == Finding.Level.WELL ? doubt.orElse(it) : it)
         .sorted(Comparator.comparing(Finding::level).reversed())
         .toList();

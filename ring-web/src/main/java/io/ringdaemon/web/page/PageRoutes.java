@@ -5,6 +5,7 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.web.Changes;
 import io.ringdaemon.web.KeyStatus;
+import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Service;
 import io.ringdaemon.web.Snapshot;
@@ -40,7 +41,7 @@ public final class PageRoutes {
   }
 
   private PageData data(Request request) {
-    return PageData.of(service.snapshot(), request);
+    return PageData.of(service.snapshot(), service.gossip(), request);
   }
 
   /**
@@ -352,7 +353,12 @@ public final class PageRoutes {
   }
 
   public Response health(Request request) {
-    return Response.html(200, HealthPage.render(data(request), service.gossip()));
+    PageData data = data(request);
+    return Response.html(
+        200,
+        ProblemCode.named(request.query().text("silence"))
+            .map(code -> SilenceForm.render(data, code, request.query().text("subject")))
+            .orElseGet(() -> HealthPage.render(data, service.gossip())));
   }
 
   /**

@@ -4,6 +4,7 @@ import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.Silence;
 import io.ringdaemon.web.Snapshot;
 import io.ringdaemon.web.http.EventStream;
 import java.time.Duration;
@@ -61,6 +62,7 @@ final class PageStream implements EventStream {
     }
     all.append(snapshot.node().notReady()).append(snapshot.node().problems());
     snapshot.featureProblems().forEach(problem -> all.append(problem.tag()));
+    all.append(snapshot.silences().stream().map(Silence::until).toList());
     return Integer.toHexString(all.toString().hashCode());
   }
 

@@ -9,6 +9,7 @@ import io.ringdaemon.web.Predecessor;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
 import io.ringdaemon.web.Views;
+import io.ringdaemon.web.health.Judge;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +46,10 @@ final class ShapesTest {
   }
 
   private String status(int ring) {
-    return HealthApi.status(service.rings().get(ring), service.snapshot().node());
+    return HealthApi.status(
+        service.rings().get(ring),
+        service.snapshot().node(),
+        new Judge(service.snapshot(), Optional.empty()));
   }
 
   @Test

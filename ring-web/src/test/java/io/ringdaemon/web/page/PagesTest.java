@@ -245,6 +245,6 @@ final class PagesTest {
         .contains("<title>(1 problem)", "verdict warning", "Gossip is slow");
     site.service.alerts.add("the disk is full");
     assertThat(site.page("/").body())
-        .containsSubsequence("verdict alarm", "2 problems", "the disk is full", "Gossip is slow");
+        .containsSubsequence("verdict warning", "2 problems", "the disk is full", "Gossip is slow");
   }
 }

@@ -97,7 +97,7 @@ class TruthTest {
         .doesNotContain("#voter_missing", "#host_down");
 
     service.maintenance.put("c", Views.NOW.minus(Duration.ofMinutes(3)));
-    assertThat(site.page("/ring").body()).contains("c is down.", "verdict alarm");
+    assertThat(site.page("/ring").body()).contains("c is down.", "Restart c");
     assertThat(site.page("/memberlist").body()).contains("should have ended at", "(3 min ago)");
   }
 
