@@ -19,7 +19,7 @@ data:
       encryption_keys_file: /etc/ring-daemon/secret/gossip.keys
     rings:
       default:
-        auto_forget: {after: 90s} # nodes that an autoscaler removes, before RingMembersUnhealthy fires
+        auto_forget: {after: 90s} # nodes that an autoscaler removes, so that host_down ends soon
         # For one leader during a partition, set this to more than half of your nodes, here for 4 or 5:
         # leader_election: {min_visible: 3}
 ---

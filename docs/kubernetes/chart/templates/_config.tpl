@@ -43,7 +43,7 @@ rings:
   default:
     key_hash: mixed
     replication_factor: {{ .Values.singleNode | ternary 1 3 }}
-    auto_forget: {after: 90s} # nodes that an autoscaler removes, before RingMembersUnhealthy fires
+    auto_forget: {after: 90s} # nodes that an autoscaler removes, so that host_down ends soon
     {{- if $etcd }}
     kvstore: {{ include "ring-daemon.kvstore" . }}
     # As "ring-daemon init --store" sets them, so that 100 nodes fit into etcd.

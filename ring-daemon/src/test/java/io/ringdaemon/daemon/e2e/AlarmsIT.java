@@ -51,15 +51,15 @@ class AlarmsIT {
   private static final Map<String, String> ALERTS =
       Map.of(
           "killed-election",
-          "RingElectionVacant",
+          "election_vacant",
           "killed-ring",
-          "RingMembersUnhealthy",
+          "too_few_replicas",
           "killed-pool",
-          "RingPoolUnassigned",
+          "pool_unassigned",
           "killed-cron",
-          "RingJobOverdue",
+          "job_overdue",
           "killed-service",
-          "RingJobOverdue");
+          "job_overdue");
 
   @TempDir Path folder;
   private Cluster cluster;
@@ -159,16 +159,16 @@ class AlarmsIT {
     String series =
         metrics
             .lines()
-            .filter(line -> line.matches(".*name=\"(killed|deployed)-.*"))
+            .filter(line -> line.matches(".*subject=\"(killed|deployed)-.*"))
             .map(line -> line.replaceFirst("(.*) (\\S+)", "{series: '$1', values: '$2+0x5'}"))
             .collect(Collectors.joining(", "));
     List<String> checks =
         new ArrayList<>(
-            List.of("{expr: 'ALERTS{name=~\"deployed.*\"}', eval_time: 5m, exp_samples: []}"));
-    ALERTS.forEach((name, alert) ->
+            List.of("{expr: 'ALERTS{subject=~\"deployed.*\"}', eval_time: 5m, exp_samples: []}"));
+    ALERTS.forEach((name, code) ->
         checks.add(
-            "{expr: 'count(ALERTS{alertstate=\"firing\", alertname=\"%s\", name=\"%s\"})', eval_time: 5m, exp_samples: [{labels: '{}', value: 1}]}"
-                .formatted(alert, name)));
+            "{expr: 'count(ALERTS{alertstate=\"firing\", code=\"%s\", subject=\"%s\"})', eval_time: 5m, exp_samples: [{labels: '{}', value: 1}]}"
+                .formatted(code, name)));
     Files.writeString(
         folder.resolve("test.yml"),
         "{rule_files: ['%s'], tests: [{interval: 1m, input_series: [%s], promql_expr_test: [%s]}]}"

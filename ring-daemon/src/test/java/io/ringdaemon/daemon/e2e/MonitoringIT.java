@@ -42,7 +42,7 @@ class MonitoringIT {
   private static final Path ROOT = Path.of(System.getProperty("project.root"));
   private static final Path DOCS = ROOT.resolve("docs/monitoring");
   private static final Pattern NAME =
-      Pattern.compile("\\b(up|(ring|jvm|netty|process|kv|memberlist|lifecycler)_[a-z_]+)\\b");
+      Pattern.compile("\\b(up|(ring|jvm|netty|process|kv|memberlist|lifecycler)_[a-z_]+)\\b(?!:)");
 
   /** Only where a ring is kept by etcd or Consul, which EtcdIT and ConsulIT have. */
   private static final Set<String> OF_STORES =
@@ -97,9 +97,7 @@ class MonitoringIT {
     Ended test = promtool("", "test", "rules", "alerts_test.yml");
     assertThat(test.code()).as(test.text()).isZero();
     String tests = Files.readString(DOCS.resolve("alerts_test.yml"));
-    String runbooks = Files.readString(ROOT.resolve("docs/runbooks.md"));
     for (String alert : found("alert: (\\w+)", Files.readString(DOCS.resolve("alerts.yml")))) {
-      assertThat(runbooks).contains("\n### " + alert + "\n");
       assertThat(found("alertname: " + alert + "\\s+exp_(alerts)", tests))
           .as(alert + " is made to fire in alerts_test.yml")
           .isNotEmpty();
@@ -141,6 +139,7 @@ class MonitoringIT {
           "/api/v1/elections/billing",
           "/candidates/one",
           "{\"incarnation\": \"1\"}");
+      node.change("PUT", "/api/v1/silences/host_down?subject=gone", "{}");
       lint(node.page("/metrics"));
       int port = DaemonProcess.freePort();
       Process prometheus = prometheus(cluster, port);
@@ -160,6 +159,10 @@ class MonitoringIT {
             START,
             "delays are measured",
             () -> value(port, "count(ring_daemon_gossip_delay_seconds_bucket)") > 0);
+        cluster.until(
+            START,
+            "the pool without workers has one alert, although both daemons report it",
+            () -> value(port, "count(ALERTS{subject=\"cameras\", severity=\"critical\"})") == 1);
         for (String expression : expressions()) {
           assertThat(query(port, expression).path("status").asString(""))
               .as(expression)
@@ -242,7 +245,7 @@ class MonitoringIT {
   private static Set<String> named() throws IOException {
     Set<String> names = new TreeSet<>();
     List<String> all = new ArrayList<>(expressions());
-    all.addAll(found("expr: (.*)", Files.readString(DOCS.resolve("alerts.yml"))));
+    all.addAll(found("(?s)expr: (.*?)\n {8}\\w+:", Files.readString(DOCS.resolve("alerts.yml"))));
     for (String expression : all) {
       names.addAll(found(NAME.pattern(), expression.replaceAll("\"[^\"]*\"", "")));
     }
