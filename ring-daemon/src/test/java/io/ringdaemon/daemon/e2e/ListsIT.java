@@ -97,7 +97,7 @@ class ListsIT {
           .startsWith("0 ")
           .contains("50 removed");
 
-      String odd = "printf 'door|%1$d\\nyard|%1$d' | ring-daemon pool %2$s --items=-";
+      String odd = "printf 'door: %1$d\\nyard: %1$d' | ring-daemon pool %2$s --items=-";
       assertThat(run(odd.formatted(554, "cameras"))).startsWith("2 ").contains("--format=lines");
       assertThat(run(odd.formatted(554, "ports"))).startsWith("0 ").contains("2 added");
       assertThat(run(odd.formatted(555, "ports --yes")))

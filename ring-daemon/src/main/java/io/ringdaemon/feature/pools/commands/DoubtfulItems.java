@@ -19,7 +19,6 @@ final class DoubtfulItems {
       matching("(?i)null|none|<none>|undefined|n/a|nan|-");
   private static final Predicate<String> CAPITALIZED =
       matching("\\p{Lu}[\\p{L}_-]+( \\p{Lu}[\\p{L}_-]+)*");
-  private static final Predicate<String> HAS_COLUMNS = matching(".*[,;|].*");
   private static final Predicate<String> HAS_LABEL = matching("(\\d+[.)]|[\\w-]+:) .*");
   private static final Predicate<String> HAS_SYNTAX =
       matching("\\{\".*|\".*\"|<\\w+[ >].*|\\[[\\w -]+]|\\\\\\w+\\{.*|.*\\w\\w:");
@@ -53,10 +52,7 @@ final class DoubtfulItems {
     warn(rows, TOTAL, "a total");
     warn(rows, NO_VALUE, "a missing value");
     warn(rows, HAS_SYNTAX, "a part of another format");
-    if (holdsForMost(names, HAS_COLUMNS)) {
-      rows.note(
-          "No header was found, so each whole line is one item, and everybody can see its name. To read a table, give it a header, and use --column. If this is right, use --format=lines.");
-    } else if (holdsForMost(names, HAS_LABEL)
+    if (holdsForMost(names, HAS_LABEL)
         || (names.size() == 1 && names.getFirst().split(" ").length > 2)) {
       rows.note(WHOLE_LINES);
     }

@@ -39,6 +39,11 @@ final class EscapedCells {
     return ACTIVE.matcher(visible).replaceAll("'");
   }
 
+  /** A spreadsheet drops the quotes around a leading #, which would make its row a comment. */
+  static String escapedName(String name) {
+    return (name.startsWith("#") ? "'" : "") + escaped(name);
+  }
+
   static String unescaped(String cell) {
     return ESCAPE
         .matcher(GUARD.matcher(cell).replaceAll(""))

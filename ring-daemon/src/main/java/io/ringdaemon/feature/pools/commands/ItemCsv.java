@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.pools.commands;
 
+import java.util.Iterator;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.JsonTree;
 import io.ringdaemon.pool.PoolLimits;
@@ -25,7 +26,8 @@ import tools.jackson.dataformat.csv.CsvSchema;
 
 /**
  * Reads items from a table with a header, separated by commas, semicolons, tabs or bars. One column
- * has their names. The others are their data, as a JSON object of texts.
+ * has their names. The others are their data, as a JSON object of texts. {@link CsvComments} are
+ * left out, but one of them can be the header if no other row is.
  */
 final class ItemCsv {
   private static final List<Character> SEPARATORS = List.of(',', ';', '\t');
@@ -36,6 +38,12 @@ final class ItemCsv {
   /** Excel's first line that names the separator. */
   private static final Pattern DECLARED =
       Pattern.compile("(?i)\"?sep=([^\"\\r\\n])\"?[,; ]*(?=\\R)");
+
+  private static final Pattern TWO_VALUES = Pattern.compile("[^,;\\t|][,;\\t|]++[^,;\\t|]");
+
+  /** What can stand around a heading: the mark of a comment, or an export's apostrophe. */
+  private static final Pattern MARKS =
+      Pattern.compile("^#++\\h*+\"?+([^\"]++)\"?$|^'(name)$");
 
   /** A title may stand above the header. */
   private static final int MAX_HEADER_LINE = 10;
@@ -52,6 +60,8 @@ final class ItemCsv {
       return new Row(line, cells.stream().map(ItemRows::trimmed).toList());
     }
   }
+
+  private record Line(int number, String text) {}
 
   private interface HeaderRule {
     boolean isHeader(List<String> cells, List<List<String>> below);
@@ -74,7 +84,32 @@ final class ItemCsv {
         heading(name, ",;\\t|").and(Pattern.compile("[,;\\t]|\\S\\|\\S").asPredicate());
     return DECLARED.matcher(text).lookingAt()
         || first.stream().limit(1).anyMatch(alone)
-        || (first.stream().anyMatch(amongOthers) && (column.isPresent() || isTable(text, false)));
+        || (first.stream().anyMatch(amongOthers) && (column.isPresent() || isTable(text, false)))
+        || commentedHeader(text, name)
+            .map(Line::text)
+            .filter(amongOthers)
+            .filter(header -> String.join("", first).indexOf(separatorOf(header)) >= 0)
+            .isPresent();
+  }
+
+  /** The last comment with the heading {@code column} above the first row that has columns. */
+  private static Optional<Line> commentedHeader(String text, String column) {
+    Predicate<String> hasHeading = heading(column, ",;\\t|");
+    Optional<Line> header = Optional.empty();
+    int titles = 0;
+    Iterator<String> lines = text.lines().iterator();
+    for (int number = 1; lines.hasNext() && titles < MAX_HEADER_LINE; number++) {
+      String line = lines.next();
+      if (CsvComments.isComment(line)) {
+        header = hasHeading.test(line) ? Optional.of(new Line(number, line)) : header;
+      } else if (!line.isBlank()) {
+        if (header.isPresent() || TWO_VALUES.matcher(line).find()) {
+          break;
+        }
+        titles++;
+      }
+    }
+    return header;
   }
 
   /**
@@ -90,13 +125,16 @@ final class ItemCsv {
   }
 
   private static List<String> firstLines(String text) {
-    return text.lines().filter(line -> !line.isBlank()).limit(MAX_HEADER_LINE).toList();
+    return text.lines()
+        .filter(line -> !line.isBlank() && !CsvComments.isComment(line))
+        .limit(MAX_HEADER_LINE)
+        .toList();
   }
 
   /** Finds the line that has the heading {@code column} between these separators. */
   private static Predicate<String> heading(String column, String separators) {
     return Pattern.compile(
-            "(?iu)(^|[%1$s])[ \u00A0\"']*+%2$s[ \u00A0\"]*($|[%1$s])"
+            "(?iu)(^|^ *+#++|[%1$s])[ \u00A0\"']*+%2$s[ \u00A0\"]*($|[%1$s])"
                 .formatted(separators, Pattern.quote(column)))
         .asPredicate();
   }
@@ -151,17 +189,48 @@ final class ItemCsv {
 
   static void read(String text, String column, ItemRows items) {
     Matcher declared = DECLARED.matcher(text);
-    List<Row> rows =
-        declared.lookingAt()
-            ? rows(text.substring(declared.end()), declared.group(1).charAt(0), items)
-            : rows(text, separator(text, column), items);
-    Row header =
-        rows.stream()
-            .limit(MAX_HEADER_LINE)
-            .map(Row::stripped)
-            .filter(row -> position(row, column) >= 0)
-            .findFirst()
-            .orElseThrow(() -> noColumn(rows, column, items));
+    boolean isDeclared = declared.lookingAt();
+    String table = isDeclared ? text.substring(declared.end()) : text;
+    char separator = isDeclared ? declared.group(1).charAt(0) : separator(text, column);
+    CsvComments comments = CsvComments.of(table, separator, 0);
+    List<Row> rows = rows(comments.text(), separator, items);
+    if (header(rows, column).isEmpty() && !beginsWithHeader(rows)) {
+      int line = commentedHeader(table, column).map(Line::number).orElse(0);
+      comments = CsvComments.of(table, separator, line);
+      rows = rows(comments.text(), separator, items);
+    }
+    addRows(rows, column, items);
+    noteComments(comments.lines(), items);
+  }
+
+  private static Optional<Row> header(List<Row> rows, String column) {
+    return rows.stream()
+        .limit(MAX_HEADER_LINE)
+        .map(Row::stripped)
+        .filter(row -> position(row, column) >= 0)
+        .findFirst();
+  }
+
+  /** Whether the first row is a header with other columns, so that no comment above it is one. */
+  private static boolean beginsWithHeader(List<Row> rows) {
+    return !rows.isEmpty()
+        && Headings.isCommonHeader(
+            rows.getFirst().cells, rows.stream().skip(1).map(Row::cells).toList());
+  }
+
+  private static void noteComments(List<Integer> lines, ItemRows items) {
+    if (!lines.isEmpty()) {
+      String count =
+          lines.size() == 1
+              ? "1 row begins with # and is left out, on line %d.".formatted(lines.getFirst())
+              : "%d rows begin with # and are left out, the first on line %d."
+                  .formatted(lines.size(), lines.getFirst());
+      items.note(count + " To keep such a row, put its first value in double quotes.");
+    }
+  }
+
+  private static void addRows(List<Row> rows, String column, ItemRows items) {
+    Row header = header(rows, column).orElseThrow(() -> noColumn(rows, column, items));
     if (Set.copyOf(header.cells.stream().filter(cell -> !cell.isEmpty()).toList()).size()
         < Headings.filled(header.cells)) {
       throw items.refusal(header.line, "Two columns have the same heading. Rename one.");
@@ -171,10 +240,8 @@ final class ItemCsv {
           "The header is on line %d. What stands above it is left out.".formatted(header.line));
     }
     for (Row row : rows) {
-      boolean comment =
-          row.cells.size() == 1 && header.cells.size() > 1 && row.cells.getFirst().startsWith("#");
       // Files that were joined repeat the header.
-      if (row.line > header.line && !comment && !row.stripped().cells.equals(header.cells)) {
+      if (row.line > header.line && !row.stripped().cells.equals(header.cells)) {
         add(row, header, position(header, column), items);
       }
     }
@@ -194,9 +261,14 @@ final class ItemCsv {
 
   private static int position(Row header, String column) {
     return IntStream.range(0, header.cells.size())
-        .filter(i -> header.cells.get(i).replaceFirst("^'(?=name$)", "").equalsIgnoreCase(column))
+        .filter(i -> isHeading(header.cells.get(i), column))
         .findFirst()
         .orElse(-1);
+  }
+
+  private static boolean isHeading(String cell, String column) {
+    return cell.equalsIgnoreCase(column)
+        || MARKS.matcher(cell).replaceFirst("$1$2").equalsIgnoreCase(column);
   }
 
   private static void add(Row row, Row header, int name, ItemRows items) {
@@ -230,8 +302,15 @@ final class ItemCsv {
   /** The one that the header has most of. */
   private static char separator(String text, String column) {
     List<String> first = firstLines(text);
-    String header =
-        first.stream().filter(heading(column, ",;\\t|")).findFirst().orElse(String.join("", first));
+    return separatorOf(
+        first.stream()
+            .filter(heading(column, ",;\\t|"))
+            .findFirst()
+            .or(() -> commentedHeader(text, column).map(Line::text))
+            .orElse(String.join("", first)));
+  }
+
+  private static char separatorOf(String header) {
     return SEPARATORS.stream()
         .filter(it -> header.indexOf(it) >= 0)
         .max(Comparator.comparingLong(it -> header.chars().filter(c -> c == it).count()))

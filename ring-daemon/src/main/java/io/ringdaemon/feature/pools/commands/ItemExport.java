@@ -102,7 +102,9 @@ final class ItemExport {
   }
 
   private static List<String> row(String name, Stream<String> values) {
-    return Stream.concat(Stream.of(name), values).map(EscapedCells::escaped).toList();
+    return Stream.concat(
+            Stream.of(EscapedCells.escapedName(name)), values.map(EscapedCells::escaped))
+        .toList();
   }
 
   /** Without a byte order mark, Excel would read it as Windows-1252. */

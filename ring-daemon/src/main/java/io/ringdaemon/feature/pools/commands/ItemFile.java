@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.pools.commands;
 
+import java.util.List;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.disk.DataDir;
@@ -32,6 +33,8 @@ record ItemFile(Optional<Format> format, Optional<String> column, Supplier<Set<S
   /** An object with a single number has neither data nor a secret, so it can be a name. */
   private static final Predicate<String> NUMBERED =
       Pattern.compile("\\{\"(?!(?i:name)\")\\w+\": ?\\d+}").asMatchPredicate();
+
+  private static final Predicate<String> HAS_SEPARATOR = Pattern.compile("[,;|]").asPredicate();
 
   enum Format {
     LINES,
@@ -75,6 +78,7 @@ record ItemFile(Optional<Format> format, Optional<String> column, Supplier<Set<S
         ItemLines.read(text, true, rows);
         if (format.isEmpty()) {
           refuseFragments(rows);
+          refuseColumns(rows);
           DoubtfulItems.ofLines(text, rows);
         }
       }
@@ -141,9 +145,24 @@ record ItemFile(Optional<Format> format, Optional<String> column, Supplier<Set<S
   }
 
   /**
-   * A table without a header is read as lines. That is right for coordinates, but not for its empty
-   * rows.
+   * Each row of a table without a header would become a name, which everybody can read, with any
+   * password in it. A few names with semicolons or bars make no table.
    */
+  private static void refuseColumns(ItemRows rows) {
+    Set<String> names = rows.items().keySet();
+    List<String> withColumns = names.stream().filter(HAS_SEPARATOR).toList();
+    Optional<String> first =
+        withColumns.stream()
+            .filter(name -> name.contains(",") || 2 * withColumns.size() >= names.size())
+            .findFirst();
+    if (first.isPresent()) {
+      throw rows.refusal(
+          rows.lineOf(first.get()).orElseThrow(),
+          "This looks like a table without a header. Give it a header line with the column \"name\", or name another column in --column. If each whole line is one item, which everybody can see, use --format=lines.");
+    }
+  }
+
+  /** Refuses the empty rows of a table, and the brackets of JSON. */
   private static void refuseFragments(ItemRows rows) {
     for (String item : rows.items().keySet()) {
       if (item.matches("[,;\"\\[\\]{} ]+")) {

@@ -89,6 +89,13 @@ class ItemExportTest {
   }
 
   @Test
+  void aNameWithANumberSignComesBackAlsoFromASpreadsheetThatDropsTheQuotes() {
+    Map<String, String> list = Map.of("#1", "{\"color\":\"#fff\"}");
+    assertThat(loaded(ItemExport.csv(list))).isEqualTo(list);
+    assertThat(loaded(ItemExport.csv(list).replace("\"", ""))).isEqualTo(list);
+  }
+
+  @Test
   void awkwardNamesAndDataComeBack() {
     Random random = new Random(1);
     for (int round = 0; round < 200; round++) {

@@ -74,16 +74,11 @@ class ItemFileTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "52.5,13.4\n48.1,11.6",
-        "Doe, Jane\nRoe, Richard",
-        "eu,orders\nus,orders",
         "[::1]:554\n[::2]:554",
         "[Lobby] east\n[Lobby] west",
         "{\"camera\":1}\n{\"camera\":2}",
         "name\nid",
-        "eu|orders\nus|orders",
-        "eu,device\nus,device",
-        "cam1,eu1\ncam2,eu2",
+        "a;b\nyard\ngate",
         "error\nwarning",
         "Error handling team\nPayments",
         "fe80::1\nfe80::",
@@ -94,8 +89,7 @@ class ItemFileTest {
         "{8f14e45f}\n{8f14e460}",
         "Front  door\nyard",
         "Building A: door\nBuilding B: door",
-        "*.a.org\n*.b.org",
-        "http://a/?x=1,2;y\nhttp://b/?x=1,2;y"
+        "*.a.org\n*.b.org"
       })
   void linesThatOnlyResembleATableKeepTheirMeaning(String text) {
     assertThat(read(text).items().keySet()).containsExactlyElementsOf(text.lines().toList());
@@ -120,6 +114,83 @@ class ItemFileTest {
     assertThat(read(text).items())
         .containsExactly(
             Map.entry("door #1", "{\"url\":\"a,b\"}"), Map.entry("yard", "{\"url\":\"c\"}"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "door,1,secret\nyard,2,secret",
+        "door,admin,secret",
+        "door;1;secret\nyard;2;secret",
+        "door|admin|secret\nyard|root|secret",
+        "Cameras\ndoor;1;secret",
+        "door\nyard\ngate,1,secret",
+        "# our cameras, all of them\ndoor,1,secret",
+        "52.5,13.4\n48.1,11.6",
+        "Doe, Jane\nRoe, Richard",
+        "eu,device\nus,device",
+        "http://a/?x=1,2;y\nhttp://b/?x=1,2;y"
+      })
+  void linesWithColumnsAndNoHeaderNeedTheirFormat(String text) {
+    List<String> names = text.lines().filter(line -> !line.startsWith("#")).toList();
+    for (Set<String> pool : List.of(Set.<String>of(), LISTED, Set.copyOf(names))) {
+      var guessing = new ItemFile(Optional.empty(), Optional.empty(), () -> pool);
+      assertThatThrownBy(() -> guessing.parse("list", text.getBytes(UTF_8)))
+          .hasMessageContainingAll("list, line ", "without a header", "--format=lines")
+          .hasMessageNotContaining("secret");
+    }
+    var lines = new ItemFile(Optional.of(Format.LINES), Optional.empty(), () -> LISTED);
+    assertThat(lines.parse("list", text.getBytes(UTF_8)).items().keySet())
+        .containsExactlyElementsOf(names);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "site,name,ip\nn,door,1\n#n,roof,2\ns,yard,3",
+        "name,ip\r\ndoor,1\r\n  # roof,2\r\nyard,3\r\n",
+        "name;ip\rdoor;1\r#roof;2;too;many\ryard;3",
+        "ip\tname\n1\tdoor\n#2\troof\n3\tyard",
+        "ip|name\n1|door\n#2|roof\n3|yard",
+        "sep=:\nip:name\n#2:roof\n1:door\n3:yard",
+        "\"name\"\n\"door\"\n#\"roof\"\n\"yard\"",
+        "name,ip\ndoor,1\n# see, \"this\" note\nyard,3",
+        "name,ip\ndoor,1\n#roof,\"not closed\n\"yard\",3",
+        "name,note\ndoor,1\n#roof,\"two\nlines,2\"\nyard,3",
+        "name,ip\ndoor,1\n#door,2\nyard,3",
+        "#name,ip\ndoor,1\n#roof,2\nyard,3",
+        "# site, name, ip\nn, door, 1\n# n, roof, 2\ns, yard, 3",
+        "#\"name\";\"ip\"\n\"door\";1\n#\"roof\";2\n\"yard\";3",
+        "#,name\n1,door\n#2,roof\n3,yard",
+        "#name|ip\ndoor|1\n#roof|2\nyard|3"
+      })
+  void aRowThatBeginsWithANumberSignIsLeftOutAndCounted(String text) {
+    ItemRows rows = read(text);
+    assertThat(rows.items()).containsOnlyKeys("door", "yard");
+    assertThat(rows.notes()).singleElement().asString().contains("1 row begins with #", "line 3.");
+  }
+
+  @Test
+  void commentsHideNeitherTheHeaderNorTheLinesOfOtherRows() {
+    String preface = "# Columns: site; name; ip\n".repeat(12);
+    for (String header : List.of("name,ip\n", "#name,ip\n")) {
+      ItemRows rows = read(preface + header + "door,1\n" + "#roof,2\n".repeat(30_000) + "yard,3");
+      assertThat(rows.items())
+          .isEqualTo(Map.of("door", "{\"ip\":\"1\"}", "yard", "{\"ip\":\"3\"}"));
+      assertThat(rows.notes()).singleElement().asString().contains("30012 rows", "line 1.");
+    }
+    assertRefused("name,ip\n#a,\"1\n2\"\n# b\ndoor,1,2\nyard,3", "line 5", "no heading");
+    assertRefused("# name, then url\ncamera,stream\ncam1,x", "line 2", "no column");
+    assertThat(read("#id,ip\n7,1", "id").items()).containsOnlyKeys("7");
+    assertThat(read("#id,ip\n7,1", "#id").items()).containsOnlyKeys("7");
+    assertThat(read("# by site, name, ip\ndoor\nyard").items()).containsOnlyKeys("door", "yard");
+  }
+
+  @Test
+  void aNumberSignWithinQuotesOrInALaterColumnBeginsNoComment() {
+    assertThat(read("name,note\n\"#1\",\"a\n#b\"\ndoor,#fff").items())
+        .isEqualTo(Map.of("#1", "{\"note\":\"a\\n#b\"}", "door", "{\"note\":\"#fff\"}"));
+    assertThat(read("site\tname\n\t#1").items()).containsOnlyKeys("#1");
   }
 
   @Test
@@ -220,11 +291,10 @@ class ItemFileTest {
             "Gerät\ndoor\nyard", "Line 1 looks like the heading",
             "door\nyard\nTotal: 2", "Line 3 looks like a total",
             "name,site,n\ndoor,a,3\nTotal,,3", "Line 3 looks like a total",
-            "name,site\ndoor,a\n#gate,west", "Line 3 looks like a comment",
+            "site,name\na,door\nwest,#gate", "Line 3 looks like a comment",
             "name,key\ndoor,#N/A", "Line 2 looks like a row with a failed formula",
             "door\nnull", "Line 2 looks like a missing value",
-            "[cameras]\ndoor", "Line 1 looks like a part of another format",
-            "door,1,secret\nyard,2,secret", "No header was found")
+            "[cameras]\ndoor", "Line 1 looks like a part of another format")
         .forEach((text, warning) ->
             assertThat(read(text).notes())
                 .singleElement()

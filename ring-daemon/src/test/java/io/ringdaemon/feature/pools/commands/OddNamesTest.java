@@ -41,23 +41,17 @@ class OddNamesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "door|554\nyard|554\ngate|8554",
-        "host | 10.0.0.5\nyard | 10.0.5.1",
-        "door|rtsp://a/5\nyard|rtsp://b/5",
         "eu: orders5\nus: orders5",
         "eu5:\nus5:",
         "- door5\n- yard5",
         "- door5",
-        "eu: [4, 5]",
         "* door5\n* yard5",
         "door = 5\nyard = 5",
         "SHARD_ID=5\nSHARD_ID=15",
         "\"door5\"\n\"yard5\"",
-        "('eu', 5)\n('us', 5)",
         "[5]\n[15]",
         "Hall 5  east\nHall 5  west",
-        "door  554  east",
-        "{\"topic\":\"orders\",\"part\":5}\n{\"topic\":\"bills\",\"part\":5}"
+        "door  554  east"
       })
   void theyAreNamesForANewPoolAndForOneOfTheirForm(String text) {
     assertLines(text, NEW);
@@ -77,18 +71,12 @@ class OddNamesTest {
         "payment failed",
         "None",
         "door\n```",
-        "door\n{\"a\":1,\"b\":2}",
         "{\"camera\":1}",
         "---\ndoor",
         "door\n=====\nyard",
-        "INSERT INTO a VALUES (1);",
         "ID CARD\nPASSPORT",
-        "host|port\ndoor|554\nyard|554",
-        "name | port\ndoor | 554\nyard | 554",
-        "Kamera|Port2\ndoor|554\nyard|554",
         "name  state\ndoor  up",
         "UNIT  STATE\ndoor  up",
-        "tenant,queue\nacme,orders",
         "status: 502\nreason: upstream",
         "ssh: Connection refused\nrsync: closed",
         "{'error': 'no'}",
@@ -106,9 +94,18 @@ class OddNamesTest {
         "HTTP/2 502\nserver: a",
         "<html>\n502\n</html>",
         "curl: (22) 502",
-        "door\n(1 row)"
+        "door\n(1 row)",
+        "door|554\nyard|554\ngate|8554",
+        "host|port\ndoor|554\nyard|554",
+        "name | port\ndoor | 554\nyard | 554",
+        "Kamera|Port2\ndoor|554\nyard|554",
+        "tenant,queue\nacme,orders",
+        "('eu', 5)\n('us', 5)",
+        "INSERT INTO a VALUES (1);",
+        "door\n{\"a\":1,\"b\":2}",
+        "{\"topic\":\"orders\",\"part\":5}\n{\"topic\":\"bills\",\"part\":5}"
       })
-  void someLinesAreNeverNames(String text) {
+  void someLinesAreNamesOnlyIfTheFormatIsGiven(String text) {
     assertRefused(text, NEW, PLAIN, text);
   }
 
@@ -134,7 +131,6 @@ class OddNamesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "name|port\ndoor|554",
         "\"name\"\n\"door\"",
         "'name\ndoor",
         "sep=:\nname:port\ndoor:554",
