@@ -12,6 +12,9 @@ public final class ExitCode {
   /** The daemon can't be reached or doesn't answer. */
   public static final int UNREACHABLE = 3;
 
+  /** Of {@code job}, as EX_TEMPFAIL: it was skipped, so the command after it must not run. */
+  public static final int SKIPPED = 75;
+
   /** Of {@code job}, as of timeout(1): the command was stopped after {@code --max-time}. */
   public static final int TIMED_OUT = 124;
 

@@ -302,8 +302,12 @@ public final class LeasedCommand implements AutoCloseable {
     return whole;
   }
 
+  /**
+   * A command that has changed its user needs the right to write, to open /dev/stdout or
+   * /dev/stderr. Nobody else can reach the pipes, because their directory is private.
+   */
   private static void makePipes(List<Path> pipes, Duration limit) throws IOException {
-    List<String> line = new ArrayList<>(List.of("mkfifo", "-m", "600"));
+    List<String> line = new ArrayList<>(List.of("mkfifo", "-m", "622"));
     pipes.forEach(pipe -> line.add(pipe.toString()));
     Process make = new ProcessBuilder(line).inheritIO().start();
     try {

@@ -72,6 +72,10 @@ public final class LeasedWork {
     if (program.contains("\uFFFD") || ProcessGroup.find(program, searchPath).isPresent()) {
       return;
     }
+    Optional<String> syntax = ShellSyntax.explain(program);
+    if (syntax.isPresent() && !(program.contains("/") && Files.exists(Path.of(program)))) {
+      throw new CommandFailure(ExitCode.NO_COMMAND, syntax.get());
+    }
     boolean exists =
         program.contains("/")
             ? !Files.notExists(Path.of(program))

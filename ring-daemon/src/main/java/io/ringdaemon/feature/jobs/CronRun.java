@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.jobs;
 
+import java.util.function.IntSupplier;
 import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
@@ -20,8 +21,9 @@ import java.util.Map;
  * @param byHand whether a refusal is an error. Otherwise it is silent unless the daemon warns,
  *     because cron mails all output
  * @param maxTime the command is stopped after this time
+ * @param skippedExit the exit code if the job doesn't run here
  */
-record CronRun(JobClient job, LeasedWork work, boolean byHand, Duration maxTime) {
+record CronRun(JobClient job, LeasedWork work, boolean byHand, Duration maxTime, IntSupplier skippedExit) {
   /** How long to keep asking while no daemon or leader answers. */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -34,7 +36,7 @@ record CronRun(JobClient job, LeasedWork work, boolean byHand, Duration maxTime)
       if (!warning.isEmpty() || Prompt.errorsGoToTerminal()) {
         work.say(("Not run: " + answer.problem() + " " + warning).strip());
       }
-      return ExitCode.OK;
+      return skippedExit.getAsInt();
     }
     Map<String, String> environment = job.environment(answer.orFail());
     try {

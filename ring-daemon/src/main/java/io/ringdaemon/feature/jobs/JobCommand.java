@@ -42,8 +42,8 @@ import picocli.CommandLine.Parameters;
       "  ring-daemon job web --check=http://127.0.0.1:8000/ -- python3 -m http.server",
       "",
       "Exit codes: 0 to 255 from COMMAND. Or 0 another host's turn, 1 no leader for a minute, 2 wrong",
-      "            usage, 3 can't reach the daemon for a minute, 124 stopped after --max-time,",
-      "            126 can't run COMMAND, 127 no such command"
+      "            usage, 3 can't reach the daemon for a minute, 75 another host's turn before &&,",
+      "            124 stopped after --max-time, 126 can't run COMMAND, 127 no such command"
     })
 public final class JobCommand extends CliCommand {
   /** With the default lease and an election, a unit moves within 30 s after its host fails. */
@@ -76,6 +76,13 @@ public final class JobCommand extends CliCommand {
       description =
           "Report the job after this time without a run. Default: 7/6 of the period, plus 1m.")
   private Optional<String> overdue;
+
+  @Option(
+      names = "--skipped-exit",
+      paramLabel = "N",
+      description =
+          "The exit code if the cron job doesn't run here. Default: 75 if the line of cron or sh -c goes on with &&, otherwise 0.")
+  private Optional<Integer> skippedExit;
 
   @Option(
       names = "--check",
@@ -152,6 +159,13 @@ public final class JobCommand extends CliCommand {
       throw new CommandFailure(
           ExitCode.USAGE, "--quick-failover is for services: leave out --every.");
     }
+    if (skippedExit.filter(code -> every.isEmpty() || code < 0 || code > 255).isPresent()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          every.isEmpty()
+              ? "--skipped-exit is for cron jobs: add --every."
+              : "Invalid --skipped-exit: use 0 to 255.");
+    }
     Guard.Mode mode = Guard.Mode.of(quickFailover, stopTime.isPresent());
     Optional<SystemdUnit> unit = unitName.map(it -> SystemdUnit.of(it, every.isPresent()));
     if (unit.isPresent()) {
@@ -173,7 +187,7 @@ public final class JobCommand extends CliCommand {
       Duration limit = maxTime();
       var work = new LeasedWork(LeasedCommand.Kind.CRON, command, LeasedCommand.Grace.CRON, err());
       unit.ifPresent(it -> work.afterEachRun(it::awaitGone));
-      return new CronRun(new JobClient(client, name, terms), work, now, limit).run();
+      return new CronRun(new JobClient(client, name, terms), work, now, limit, this::exitOfSkip).run();
     }
     Duration start = duration("start_time", startTime.orElse("1m"));
     Optional<ServiceCheck> checked = check.map(url -> new ServiceCheck(url, start, ticker()));
@@ -212,6 +226,11 @@ public final class JobCommand extends CliCommand {
     } catch (CommandFailure unheard) {
       err().println("ring-daemon: This failure isn't recorded. " + unheard.getMessage());
     }
+  }
+
+  private int exitOfSkip() {
+    return skippedExit.orElseGet(
+        () -> CallingLine.goesOnWithAnd(name) ? ExitCode.SKIPPED : ExitCode.OK);
   }
 
   /** A timer that doesn't repeat counts as daily. */

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.cli;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.daemon.console.ExitCode;
@@ -78,6 +79,38 @@ class JobCommandTest {
       assertThat(Outcome.of(verb, "j", "--", folder.toString()).code()).isEqualTo(126);
       assertThat(Outcome.of(verb, "j", "--", text + "2").code()).isEqualTo(127);
     }
+  }
+
+  @Test
+  void shellSyntaxInPlaceOfACommandIsNamed() {
+    Map.of(
+            "KEY=secret", "env KEY=VALUE",
+            "KEY=secret /bin/true", "env KEY=VALUE",
+            "cd", "a part of the shell",
+            "source", "a part of the shell",
+            "cd /tmp && pwd", "shell syntax",
+            "true|cat", "shell syntax",
+            "~/backup", "shell syntax",
+            "$HOME/backup", "shell syntax")
+        .forEach((word, cause) -> {
+          for (String verb : List.of("job", "lead", "work", "register")) {
+            Outcome outcome = Outcome.of(ticker, verb, "--url=" + daemon.url(), "j", "--", word);
+            assertThat(outcome.code()).as(verb + " " + word).isEqualTo(127);
+            assertThat(outcome.err()).contains(cause).doesNotContain("secret");
+          }
+        });
+    assertThat(daemon.requests()).noneMatch(request -> request.contains("secret"));
+  }
+
+  @Test
+  void aSkippedJobExitsWithTheChosenCode() {
+    daemon.forget(JOB + "begin").answer(JOB + "begin", 409, "{'detail':'It has run.'}");
+    String line = "job --url=" + daemon.url() + " j --every=1h --skipped-exit=%d -- true";
+
+    assertThat(job("--every=1h", "true").code()).isZero();
+    assertThat(Outcome.of(ticker, line.formatted(9).split(" ", -1)).code()).isEqualTo(9);
+    assertThat(Outcome.of(ticker, line.formatted(256).split(" ", -1)).err()).contains("0 to 255");
+    assertThat(job("--skipped-exit=9", "true").err()).contains("add --every");
   }
 
   @Test

@@ -54,6 +54,9 @@ class JobsIT {
       Process first = programs.start(one, CRON);
       assertThat(List.of(programs.run(two, CRON), programs.result(first)))
           .containsExactlyInAnyOrder("0 ", "7 nightly\n");
+      assertThat(programs.run(two, CRON + " && echo next")).isEqualTo("75 ");
+      assertThat(programs.run(two, "timeout 1m " + CRON + " && echo next")).isEqualTo("75 ");
+      assertThat(programs.run(two, "cd . && " + CRON + "; echo $?")).isEqualTo("0 0\n");
       assertThat(programs.run(witness, CRON)).startsWith("1 ").contains("runs no jobs");
 
       String service = "exec ring-daemon job web %s -- sh -c 'touch %s; exec sleep 600'";

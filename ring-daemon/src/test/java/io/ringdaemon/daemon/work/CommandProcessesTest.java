@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.work;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -112,6 +113,26 @@ class CommandProcessesTest {
     assertThat(end(finder, command)).as("proof").isFalse();
 
     assertThat(work).noneMatch(CommandProcessesTest::runs);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "item: "})
+  void aCommandOfAnotherUserCanOpenItsStandardError(String prefix) throws Exception {
+    assumeTrue(System.getProperty("user.name").equals("root"), "only root can change users");
+    // Without a prefix, standard output isn't a pipe of ours.
+    String line = (prefix.isEmpty() ? "" : ": >/dev/stdout && ") + "echo note >/dev/stderr";
+    try (LeasedCommand command =
+        LeasedCommand.start(
+            LeasedCommand.Kind.ITEM,
+            List.of("setpriv", "--reuid=nobody", "sh", "-c", line),
+            Map.of(),
+            LeasedCommand.Grace.CRON,
+            new Renewal.Granted(Moment.now(), Duration.ofMinutes(5)),
+            Guard.none(),
+            prefix)) {
+      assertThat(command.process().waitFor()).isZero();
+      assertThat(command.end()).isTrue();
+    }
   }
 
   @Test
