@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"sync/atomic"
 	"time"
 )
 
@@ -55,17 +56,19 @@ type Item struct {
 	leaseEnd func() time.Duration
 	ctx      context.Context
 	stop     context.CancelFunc
+	lapsed   *atomic.Bool // Held has found the lease over; a renewal may have arrived just before
 }
 
 func newItem(ctx context.Context, name, data string, epoch int64, leaseEnd func() time.Duration) *Item {
 	ctx, stop := context.WithCancel(ctx)
-	return &Item{name, epoch, data, leaseEnd, ctx, stop}
+	return &Item{name, epoch, data, leaseEnd, ctx, stop, new(atomic.Bool)}
 }
 
 // Held says whether the work may go on. Once it is false, it stays false.
 // It reads the clock, so after a freeze it is false even before the item's context has been cancelled.
 func (i *Item) Held() bool {
 	if leaseClock() >= i.leaseEnd() {
+		i.lapsed.Store(true)
 		i.stop()
 	}
 	return i.ctx.Err() == nil

@@ -72,6 +72,9 @@ func (c *workerCase) apply(now time.Duration, kind string, words []string) strin
 		c.rules.failed(c.request, words[0] == "410", now)
 	case "return":
 		c.rules.returned(words[0], nil, now)
+	case "lapse":
+		c.rules.lapsed(words[0])
+		c.rules.returned(words[0], nil, now)
 	case "fail":
 		c.rules.returned(words[0], errors.New(append(words, "broken")[1]), now)
 	case "leave":

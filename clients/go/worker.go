@@ -171,7 +171,9 @@ func (w *worker) start(item *Item) {
 		}
 		w.post(func() {
 			delete(w.items, name)
-			if err == nil && w.rules.countReturn(name, leaseClock()) {
+			if item.lapsed.Load() {
+				w.rules.lapsed(name)
+			} else if err == nil && w.rules.countReturn(name, leaseClock()) {
 				w.log.Warn("ringdaemon: the function keeps returning at once, so others take over beside whatever it has left running; "+
 					"it must go on until its context ends, and end what it has started before it returns", "item", masked(name))
 			}

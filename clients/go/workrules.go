@@ -231,6 +231,14 @@ func (r *workRules) countReturn(name string, now time.Duration) bool {
 	return r.quickReturns == maxQuickReturns
 }
 
+// lapsed is called before returned, for a call that has found the lease over.
+// That ends the incarnation, because a release would tell the leader that the work has ended by itself.
+func (r *workRules) lapsed(name string) {
+	if t := r.tasks[name]; t != nil && t.state == taskRunning {
+		r.ended = true
+	}
+}
+
 // returned notes that the call for an item has ended.
 func (r *workRules) returned(name string, failure error, now time.Duration) {
 	if r.orphans[name] {

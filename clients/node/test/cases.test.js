@@ -48,6 +48,8 @@ eachLine('client/worker.txt', ([time, event, ...values], expected, state) => {
     answer: (version, lease, hold, release) => rules.onAnswer(request, { version: +version, lease: millis(lease), hold: grants(hold), release: grants(release) }, now),
     refuse: status => rules.onFailure(request, status === '410', now),
     return: item => rules.onReturned(item, '', now),
+    // A task reads leaseEnd in the thread that renews it, so it can't find the lease over unless the rules do.
+    lapse: item => Object.assign(rules, { leaseEnd: now }).onReturned(item, '', now),
     fail: (item, reason = 'broken') => rules.onReturned(item, reason, now),
     leave: () => rules.leave(now),
     tick() {},

@@ -38,6 +38,7 @@ class Item:
         if not self._process.is_current():
             return False
         if _lease_clock() >= self._lease_end():  # after a freeze, the worker's threads may not have run yet
+            self._stop.lapsed = True
             self._stop.event.set()
         return not self._stop.event.is_set()
 
@@ -65,6 +66,7 @@ class _StopRequest:
 
     def __init__(self) -> None:
         self.event = threading.Event()
+        self.lapsed = False  # held() has found the lease over; a renewal may have arrived just before
         self.call: _Call | None = None  # that works on the item
         self._sleepers: set[asyncio.Future[None]] = set()  # one for each coroutine in sleep(); only the call's loop uses them
 
@@ -101,4 +103,5 @@ class _Grant[T: Item]:
         self.item: T = kind(name, epoch, lease_end, data, _stop=stop)
         self.call = stop.call = _Call(function, self.item)
         self.stop = stop.send
+        self.has_lapsed: Callable[[], bool] = lambda: stop.lapsed
         self.began = _lease_clock()

@@ -179,6 +179,8 @@ class _WorkerLoop:
         grant.stop()
         with self._changed:
             del self._calls[name]
+            if grant.has_lapsed():
+                self._rules.lapsed(name)
             self._rules.returned(name, _describe(error) if error else "", _lease_clock(), lingers)
             self._count_return(name, quick)
             self._changed.notify_all()

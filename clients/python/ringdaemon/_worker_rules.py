@@ -155,6 +155,10 @@ class _WorkerRules:
         lease_end = self.lease_end if self._has_lease() and not self._ended else math.inf
         return min(lease_end, math.inf if self._given_up else self._give_up_at, self._next_timer())
 
+    def lapsed(self, name: str) -> None:
+        """Before returned(), for a call that has found the lease over. Releasing its item would say that it has ended by itself."""
+        self._ended |= name in self._tasks and self._tasks[name].state is _TaskState.RUNNING
+
     def returned(self, name: str, failure: str, now: float, lingers: bool = False) -> None:
         """The call for an item has ended. The failure is empty if it didn't raise. One that lingers keeps the item for the stop time."""
         if name in self._orphans:

@@ -1063,6 +1063,9 @@ class WorkerRules(unittest.TestCase):
             self.rules.failed(self.request, words == ["410"], now)
         elif kind in ("return", "fail"):
             self.rules.returned(words[0], [*words, "broken"][1] if kind == "fail" else "", now)
+        elif kind == "lapse":
+            self.rules.lapsed(words[0])
+            self.rules.returned(words[0], "", now)
         elif kind == "leave":
             self.rules.leave()
         due = self.rules.advance_at() <= now

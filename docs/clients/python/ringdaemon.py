@@ -1303,6 +1303,7 @@ class Item:
         if not self._process.is_current():
             return False
         if _lease_clock() >= self._lease_end():  # after a freeze, the worker's threads may not have run yet
+            self._stop.lapsed = True
             self._stop.event.set()
         return not self._stop.event.is_set()
 
@@ -1330,6 +1331,7 @@ class _StopRequest:
 
     def __init__(self) -> None:
         self.event = threading.Event()
+        self.lapsed = False  # held() has found the lease over; a renewal may have arrived just before
         self.call: _Call | None = None  # that works on the item
         self._sleepers: set[asyncio.Future[None]] = set()  # one for each coroutine in sleep(); only the call's loop uses them
 
@@ -1366,6 +1368,7 @@ class _Grant[T: Item]:
         self.item: T = kind(name, epoch, lease_end, data, _stop=stop)
         self.call = stop.call = _Call(function, self.item)
         self.stop = stop.send
+        self.has_lapsed: Callable[[], bool] = lambda: stop.lapsed
         self.began = _lease_clock()
 
 
@@ -1639,6 +1642,10 @@ class _WorkerRules:
         """When advance() has something to do, unless an event comes first."""
         lease_end = self.lease_end if self._has_lease() and not self._ended else math.inf
         return min(lease_end, math.inf if self._given_up else self._give_up_at, self._next_timer())
+
+    def lapsed(self, name: str) -> None:
+        """Before returned(), for a call that has found the lease over. Releasing its item would say that it has ended by itself."""
+        self._ended |= name in self._tasks and self._tasks[name].state is _TaskState.RUNNING
 
     def returned(self, name: str, failure: str, now: float, lingers: bool = False) -> None:
         """The call for an item has ended. The failure is empty if it didn't raise. One that lingers keeps the item for the stop time."""
@@ -3784,6 +3791,8 @@ class _WorkerLoop:
         grant.stop()
         with self._changed:
             del self._calls[name]
+            if grant.has_lapsed():
+                self._rules.lapsed(name)
             self._rules.returned(name, _describe(error) if error else "", _lease_clock(), lingers)
             self._count_return(name, quick)
             self._changed.notify_all()

@@ -15,6 +15,7 @@ public final class Item {
   private final String data;
   private final LongSupplier leaseLeft;
   private final CountDownLatch stopped = new CountDownLatch(1);
+  private volatile boolean lapsed;
 
   /** {@code leaseLeft} returns milliseconds. */
   Item(String name, long epoch, String data, LongSupplier leaseLeft) {
@@ -47,6 +48,7 @@ public final class Item {
    */
   public boolean held() {
     if (leaseLeft.getAsLong() <= 0) {
+      lapsed = true;
       stop();
     }
     return stopped.getCount() > 0;
@@ -77,6 +79,11 @@ public final class Item {
                 it instanceof InterruptedException
                     || it instanceof InterruptedIOException
                     || it instanceof ClosedByInterruptException);
+  }
+
+  /** Whether {@link #held} has found the lease over. A renewal may have arrived just before. */
+  boolean hasLapsed() {
+    return lapsed;
   }
 
   /** Waits until the item is no longer held. */

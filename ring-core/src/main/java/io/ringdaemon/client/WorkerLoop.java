@@ -1,5 +1,6 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.client.internal.LeaseLapsedException;
 import io.ringdaemon.client.DaemonChoice.Target;
 import io.ringdaemon.client.PoolRoutes.Kind;
 import io.ringdaemon.client.WorkerSession.Action;
@@ -278,9 +279,9 @@ final class WorkerLoop {
     Thread thread =
         daemonThread(
             () -> {
-              String failure = failureOf(item);
+              Runnable returned = call(item);
               item.stop();
-              events.add(() -> onReturned(item.name(), failure));
+              events.add(returned);
             },
             "ring-worker-item");
     running.put(item.name(), new Call(item, thread));
@@ -298,22 +299,28 @@ final class WorkerLoop {
     session.onReturned(item, failure, clock.millis());
   }
 
-  /** Runs the task. Empty if it succeeds. */
-  private String failureOf(Item item) {
+  private void onLapsed(String item) {
+    running.remove(item);
+    session.onLapsed(item, clock.millis());
+  }
+
+  /** Runs the task, and returns the event of its end. */
+  private Runnable call(Item item) {
     try {
       task.run(item);
-      return "";
+    } catch (LeaseLapsedException lapsed) {
+      return () -> onLapsed(item.name());
     } catch (Throwable failure) { // an Error too, or the item would be held without any work
-      if (item.wasStoppedBy(failure)) {
-        return "";
+      if (!item.wasStoppedBy(failure)) {
+        String why =
+            Optional.ofNullable(failure.getMessage())
+                .filter(it -> !it.isEmpty())
+                .orElse(failure.toString());
+        log.accept(Level.ERROR, "%s has failed: %s".formatted(work(item.name()), why));
+        return () -> onReturned(item.name(), why);
       }
-      String why =
-          Optional.ofNullable(failure.getMessage())
-              .filter(it -> !it.isEmpty())
-              .orElse(failure.toString());
-      log.accept(Level.ERROR, "%s has failed: %s".formatted(work(item.name()), why));
-      return why;
     }
+    return item.hasLapsed() ? () -> onLapsed(item.name()) : () -> onReturned(item.name(), "");
   }
 
   /**

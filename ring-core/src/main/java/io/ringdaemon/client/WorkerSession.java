@@ -310,6 +310,16 @@ public final class WorkerSession {
   }
 
   /**
+   * The work on an item has ended because it found the lease over or about to end. That ends the
+   * incarnation, because a release would tell the leader that the work has ended by itself.
+   */
+  void onLapsed(String name, long now) {
+    Task task = tasks.get(name);
+    ended |= task != null && task.state == State.RUNNING;
+    onReturned(name, "", now);
+  }
+
+  /**
    * To be called before {@link #onReturned} for work that has succeeded. Returns whether it is time
    * to report that the work keeps returning at once, which is so once in each series.
    */

@@ -89,6 +89,7 @@ class WorkerTest {
               now);
       case "refuse" -> session.onFailure(last, words[2].equals("410"), now);
       case "return" -> session.onReturned(words[2], "", now);
+      case "lapse" -> session.onLapsed(words[2], now);
       case "fail" -> session.onReturned(words[2], words.length > 3 ? words[3] : "broken", now);
       case "leave" -> session.leave();
       default -> assertThat(words[1]).isEqualTo("tick");

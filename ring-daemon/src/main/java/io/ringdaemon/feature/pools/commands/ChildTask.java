@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.pools.commands;
 
+import io.ringdaemon.client.internal.LeaseLapsedException;
 import io.ringdaemon.client.Item;
 import io.ringdaemon.client.ItemTask;
 import io.ringdaemon.daemon.local.Background;
@@ -51,6 +52,13 @@ final class ChildTask implements ItemTask {
   static final Duration STOP_MARGIN = Duration.ofSeconds(2);
 
   private static final int MAX_ERROR = 300;
+
+  private enum End {
+    /** The child was recalled, or has exited with 0. */
+    ORDERLY,
+    FAILED,
+    LAPSED
+  }
 
   private final String pool;
   private final List<String> command;
@@ -114,6 +122,9 @@ final class ChildTask implements ItemTask {
             })
         .start();
     Optional<Throwable> failure = ended.join();
+    if (failure.orElse(null) instanceof LeaseLapsedException lapsed) {
+      throw lapsed;
+    }
     if (failure.isPresent()) {
       throw new IOException(Failures.message(failure.get()), failure.get());
     }
@@ -121,7 +132,11 @@ final class ChildTask implements ItemTask {
 
   private void runChild(Item item) throws IOException, InterruptedException {
     Renewal.Granted lease = lease(item);
-    if (lease.overdue() || !item.held()) {
+    // Returning would count as work that has ended by itself, so wait for a longer lease.
+    while (lease.overdue() && item.await(STEP)) {
+      lease = lease(item);
+    }
+    if (!item.held()) {
       return;
     }
     if (item.data().contains("\0")) { // Java's own message would show the data
@@ -145,9 +160,9 @@ final class ChildTask implements ItemTask {
             lease,
             guard,
             prefixed ? Printable.text(Passwords.masked(item.name())) + ": " : "")) {
-      boolean failed;
+      End end;
       try {
-        failed = keep(child, item, lease);
+        end = keep(child, item, lease);
       } finally {
         if (!child.end()) { // also ends what it has left behind
           say.accept(
@@ -157,8 +172,11 @@ final class ChildTask implements ItemTask {
         }
       }
       // With a prefix, this also keeps the worker from exiting before the last lines are written.
-      String error = failed || prefixed ? Passwords.masked(child.lastError()) : "";
-      if (failed) {
+      String error = end == End.FAILED || prefixed ? Passwords.masked(child.lastError()) : "";
+      if (end == End.LAPSED) {
+        throw new LeaseLapsedException();
+      }
+      if (end == End.FAILED) {
         throw new IOException(
             "exit code "
                 + child.process().exitValue()
@@ -167,8 +185,8 @@ final class ChildTask implements ItemTask {
     }
   }
 
-  /** Waits until the child must stop, or has ended. Returns whether it has failed. */
-  private boolean keep(LeasedCommand child, Item item, Renewal.Granted first)
+  /** Waits until the child must stop, or has ended. */
+  private End keep(LeasedCommand child, Item item, Renewal.Granted first)
       throws IOException, InterruptedException {
     Renewal.Granted told = first;
     while (item.await(STEP) && child.process().isAlive() && !child.overdue()) {
@@ -181,15 +199,16 @@ final class ChildTask implements ItemTask {
     }
     if (child.lapsed()) {
       say.accept("Stopping %s: the lease wasn't renewed in time.".formatted(item.name()));
+      return End.LAPSED;
     } else if (!item.held()) {
       say.accept("Stopping %s.".formatted(item.name()));
     } else if (child.process().exitValue() != 0) {
-      return true;
+      return End.FAILED;
     } else {
       say.accept(
           "The command for %s has ended, so the item is assigned anew.".formatted(item.name()));
     }
-    return false;
+    return End.ORDERLY;
   }
 
   private static void renew(LeasedCommand child, Renewal.Granted lease) throws IOException {

@@ -1,5 +1,14 @@
 package io.ringdaemon.feature.pools.commands;
 
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Tag;
+import java.util.function.Consumer;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.io.IOException;
+import io.ringdaemon.client.Worker;
+import io.ringdaemon.client.PoolTransport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,6 +49,71 @@ class ChildTaskTest {
       assertThat(task(List.of(), LeaseTimes.MIN).lease(item).left())
           .isEqualTo(item.leaseLeft().plus(LeaseTimes.TERM_BEFORE_END));
       assertThat(LeaseTimes.KILL_AFTER_TERM.plusSeconds(1)).isLessThan(ChildTask.STOP_MARGIN);
+    }
+  }
+
+  /** A daemon whose answers hold "door" with this lease, and that keeps the requests. */
+  private static final class ScriptedDaemon implements PoolTransport {
+    private final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
+    private volatile long leaseMillis;
+
+    ScriptedDaemon(long leaseMillis) {
+      this.leaseMillis = leaseMillis;
+    }
+
+    @Override
+    public Response send(String method, String path, String json, Duration timeout) {
+      requests.add(json);
+      String answer = "{'version':1,'leaseMillis':%d,'digest':'a','hold':{'door':1},'release':{}}";
+      return new Response(200, answer.formatted(leaseMillis).replace('\'', '"'));
+    }
+
+    Worker start(Consumer<String> say) throws IOException {
+      List<String> command = List.of("sleep", "600");
+      return Worker.of("cameras")
+          .transport(this)
+          .log((level, text) -> {})
+          .start(
+              new ChildTask(
+                  "cameras",
+                  command,
+                  LeaseTimes.DEFAULT,
+                  Grace.ofService(Duration.ZERO),
+                  Guard.none(),
+                  false,
+                  say));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  @Timeout(60)
+  void aChildThatIsStoppedForItsLeaseIsNotReportedAsFinished() throws Exception {
+    var daemon = new ScriptedDaemon(5_000);
+    // The renewals go on, but are too short for a child, until it has been stopped.
+    Consumer<String> say = line -> daemon.leaseMillis = line.startsWith("Starting") ? 1_700 : 60_000;
+    try (Worker _ = daemon.start(say)) {
+      String request = daemon.requests.take();
+      while (!request.contains("previous")) {
+        assertThat(request).as("nothing is released").doesNotContain("door");
+        request = daemon.requests.take();
+      }
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  @Timeout(60)
+  void anItemWhoseLeaseIsTooShortForAChildWaitsForALongerOne() throws Exception {
+    var daemon = new ScriptedDaemon(1_700);
+    CountDownLatch starting = new CountDownLatch(1);
+    try (Worker _ = daemon.start(line -> starting.countDown())) {
+      for (int i = 0; i < 10; i++) { // longer than the second after which it would be released
+        assertThat(daemon.requests.take()).doesNotContain("door");
+      }
+      assertThat(starting.getCount()).isOne();
+      daemon.leaseMillis = 60_000;
+      starting.await();
     }
   }
 
