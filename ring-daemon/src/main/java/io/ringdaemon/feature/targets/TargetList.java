@@ -28,6 +28,7 @@ final class TargetList {
   final String name;
   final Sources sources;
   final Fetches fetches;
+  final ListDifferences differences;
   private final World world;
   private final String selfId;
   private final long started;
@@ -46,6 +47,7 @@ final class TargetList {
     this.selfId = selfId;
     this.started = world.nanoTime();
     this.fetches = new Fetches(name, selfId, world::nanoTime);
+    this.differences = new ListDifferences(name, selfId);
     this.legacy = new View(sources.content(false), Shares.of(ring, List.of(), List.of()));
     this.utf8 = legacy;
   }
@@ -62,6 +64,10 @@ final class TargetList {
               .toList();
     }
     joined = joined || !isStarting() || looksComplete(ring);
+    Sources.Content content = (utf8Names ? utf8 : legacy).content;
+    if (content.read() || !content.problems().isEmpty()) {
+      differences.update(shares(), world.nanoTime());
+    }
   }
 
   @SuppressWarnings("ReferenceEquality") // targets are the same object until they change

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.targets;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.daemon.local.Background;
@@ -76,7 +77,7 @@ public final class Targets implements Feature {
                   member.config().selfId(),
                   member.ring());
           lists.add(list);
-          AtomicLong announced = new AtomicLong();
+          Map<Long, Long> announced = new ConcurrentHashMap<>();
           repeat(threads, () -> follow(list, member, announced, node.world().loop()));
         });
     if (!lists.isEmpty()) {
@@ -86,13 +87,16 @@ public final class Targets implements Feature {
   }
 
   private static void follow(
-      TargetList list, RingMember member, AtomicLong announced, Executor loop) {
+      TargetList list, RingMember member, Map<Long, Long> announced, Executor loop) {
     list.update(member.ring());
-    long value = list.fetches.announcement(member.ring());
-    if (announced.getAndSet(value) != value) {
-      loop.execute(
-          () -> member.lifecycler().ifPresent(it -> it.publish(list.fetches.component(), value)));
-    }
+    Map.of(
+            list.fetches.component(), list.fetches.announcement(member.ring()),
+            list.differences.component(), list.differences.announcement())
+        .forEach((component, value) -> {
+          if (!value.equals(announced.put(component, value))) {
+            loop.execute(() -> member.lifecycler().ifPresent(it -> it.publish(component, value)));
+          }
+        });
   }
 
   private static void repeat(ScheduledExecutorService threads, Runnable task) {
@@ -130,6 +134,7 @@ public final class Targets implements Feature {
                 "Other servers scrape its targets until it returns.",
                 "Start the server, or add " + list.path() + " to its http_sd_configs."));
       }
+      difference(list).ifPresent(problems::add);
       list.problems().stream()
           .limit(MAX_PROBLEMS)
           .forEach(problem ->
@@ -145,6 +150,33 @@ public final class Targets implements Feature {
     return lists.isEmpty()
         ? Optional.empty()
         : Optional.of(new Summary("Targets", "/targets", problems));
+  }
+
+  private static Optional<Finding> difference(TargetList list) {
+    List<String> others = list.differences.lasting().stream().map(Targets::withCount).toList();
+    return others.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                ProblemCode.TARGETS_UNSCRAPED,
+                Finding.Level.WARNING,
+                "lists differ",
+                "The list %s differs between hosts. It has %s here, and is different on %s."
+                    .formatted(
+                        list.name,
+                        Wording.count(list.shares().targets().size(), "target", "targets"),
+                        Wording.names(others)),
+                "Nobody scrapes a target that is missing on the host that it belongs to.",
+                "Give the list the same files, URLs and key on all hosts."));
+  }
+
+  private static String withCount(ListDifferences.Server server) {
+    return "%s (%s)"
+        .formatted(
+            server.id(),
+            server.count().isPresent()
+                ? Wording.count(server.count().getAsInt(), "target", "targets")
+                : "no such list");
   }
 
   @Override

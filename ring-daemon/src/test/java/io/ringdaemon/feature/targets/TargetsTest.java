@@ -1,5 +1,7 @@
 package io.ringdaemon.feature.targets;
 
+import io.ringdaemon.internal.ProtocolLevel;
+import io.ringdaemon.model.InstanceDesc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -268,10 +270,14 @@ public class TargetsTest {
 
   /** Lets time pass without a request, while the daemon of b announces {@code ofB}. */
   private int ownedAfter(int seconds, long ofB) {
+    return ownedAfter(seconds, Map.of(list.fetches.component(), ofB));
+  }
+
+  private int ownedAfter(int seconds, Map<Long, Long> versionsOfB) {
     loop.standStill(Duration.ofSeconds(seconds));
     Ring ring = Views.ring("default", 3, TWO);
     Instance b = ring.instance("b").orElseThrow();
-    var announced = b.desc().withVersions(Map.of(list.fetches.component(), ofB));
+    var announced = b.desc().withVersions(versionsOfB);
     list.sources.refresh(loop.nanoTime());
     list.update(
         ring.next(
@@ -346,6 +352,68 @@ public class TargetsTest {
 
     assertThat(ownedAfter(1800, everyTenMinutes)).isEqualTo(share);
     assertThat(ownedAfter(10, everyTenMinutes)).isZero();
+  }
+
+  /** What a daemon announces that has these targets in a file of another name. */
+  private Map<Long, Long> announcementOf(String targets) throws IOException {
+    TargetsTest other = new TargetsTest();
+    other.folder = Files.createTempDirectory(folder, "other");
+    other.start("address");
+    other.write("other.yml", "- targets: " + targets);
+    other.after(1, TWO);
+    return Map.of(
+        InstanceDesc.RING_DAEMON,
+        ProtocolLevel.latest().number(),
+        list.differences.component(),
+        other.list.differences.announcement());
+  }
+
+  private String healthAfter(int seconds, Map<Long, Long> versionsOfB) {
+    ownedAfter(seconds, versionsOfB);
+    fetch("60");
+    return site.get("/api/v1/health").body();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'[x, y]', 2 targets", "'[x, y, other]', 3 targets", "'[]', 0 targets"})
+  void aListThatDiffersFromAnotherHostsForAMinuteIsAProblem(String theirs, String count)
+      throws IOException {
+    start("address");
+    write("a.yml", "- targets: [x, y, z]");
+    assertThat(healthAfter(1, announcementOf(theirs))).doesNotContain("targets_unscraped");
+    assertThat(healthAfter(59, announcementOf(theirs))).doesNotContain("targets_unscraped");
+
+    assertThat(healthAfter(1, announcementOf(theirs)))
+        .contains("targets_unscraped", "It has 3 targets here", "b (" + count + ")");
+    assertThat(site.page("/targets").body()).contains("differs between hosts");
+
+    assertThat(healthAfter(1, announcementOf("[z, y, x]"))).doesNotContain("targets_unscraped");
+  }
+
+  @Test
+  void listsThatBothKeepChangingAreNoProblemButOneThatStaysBehindIs() throws IOException {
+    start("address");
+    for (int round = 0; round < 6; round++) {
+      write("a.yml", "- targets: [%s]".formatted("x".repeat(round + 2)));
+      assertThat(healthAfter(30, announcementOf("[%s]".formatted("x".repeat(round + 1)))))
+          .doesNotContain("targets_unscraped");
+    }
+    write("a.yml", "- targets: [new]");
+    assertThat(healthAfter(60, announcementOf("[xxxxxx]"))).contains("differs between hosts");
+  }
+
+  @Test
+  void aHostWithoutTheListIsAProblemUnlessItsReleaseAnnouncesNone() throws IOException {
+    start("address");
+    write("a.yml", "- targets: [x]");
+    long level = ProtocolLevel.RELEASE_0_13.number();
+    healthAfter(1, Map.of(InstanceDesc.RING_DAEMON, level - 1));
+    assertThat(healthAfter(60, Map.of(InstanceDesc.RING_DAEMON, level - 1)))
+        .doesNotContain("targets_unscraped");
+
+    healthAfter(1, Map.of(InstanceDesc.RING_DAEMON, level));
+    assertThat(healthAfter(60, Map.of(InstanceDesc.RING_DAEMON, level)))
+        .contains("b (no such list)");
   }
 
   @Test
