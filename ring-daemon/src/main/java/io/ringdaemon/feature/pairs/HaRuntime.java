@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.pairs;
 
+import java.util.function.BooleanSupplier;
 import io.ringdaemon.daemon.config.HaConfig;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.hatracker.ClusterId;
@@ -76,6 +77,7 @@ final class HaRuntime implements PairSource {
    * Starts to follow elections.
    *
    * @param ofConfiguration problems that last until a restart
+   * @param allUpgraded whether no daemon of 0.12.0 is among the peers; any thread
    * @param world the world of the store
    * @param receivers closed when this stops
    * @param executor continues requests that waited for an election
@@ -83,6 +85,7 @@ final class HaRuntime implements PairSource {
   HaRuntime(
       HaConfig config,
       List<Finding> ofConfiguration,
+      BooleanSupplier allUpgraded,
       World world,
       ElectionsStart start,
       Receivers receivers,
@@ -108,7 +111,7 @@ final class HaRuntime implements PairSource {
             world,
             new RemoteWriteProxy.Settings(
                 new WriteRequest.Labels(config.clusterLabel(), config.replicaLabel()),
-                config.tenantHeader()),
+                config.tenantHeader(), allUpgraded),
             tracker,
             (tenant, source, arrival) ->
                 onLoop(() -> elections.settle(tenant, source.cluster(), source.replica(), arrival)),

@@ -1,5 +1,7 @@
 package io.ringdaemon.feature.pairs;
 
+import io.ringdaemon.web.health.Wording;
+import java.util.Optional;
 import io.ringdaemon.feature.pairs.WriteRequest.Identity;
 import io.ringdaemon.feature.pairs.WriteRequest.Labels;
 import io.ringdaemon.feature.pairs.WriteRequest.Source;
@@ -124,6 +126,23 @@ final class LabelCollisions {
         "Its samples count for the wrong replica. So they can be dropped or doubled, and can keep a dead replica elected.",
         "Add this to that scrape job on both replicas: metric_relabel_configs: [{source_labels: [%1$s], target_label: exported_%1$s}, {action: labeldrop, regex: %1$s}]"
             .formatted(label));
+  }
+
+  /** {@code values}: see {@link Senders#sharedRules}. */
+  Optional<Finding> ofRules(List<String> values) {
+    return values.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                ProblemCode.LABEL_COLLISION,
+                Finding.Level.WARNING,
+                "label collision",
+                "Several pairs send the same series without an instance, such as those of a recording rule. Their label \"%s\" has the value %s."
+                    .formatted(
+                        labels.cluster(),
+                        Wording.names(values.stream().map(LabelCollisions::shown).toList())),
+                "Only the samples of one pair are stored.",
+                "Add an external label with another name and a different value to each pair, or keep the rule in only one pair."));
   }
 
   private static String shown(String name) {

@@ -1,5 +1,7 @@
 package io.ringdaemon.feature.pairs;
 
+import io.ringdaemon.internal.ProtocolLevel;
+import io.ringdaemon.internal.Build;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.ringdaemon.daemon.config.HaConfig;
 import io.ringdaemon.daemon.config.KvStoreConfig;
@@ -71,6 +73,7 @@ public final class Pairs implements Feature {
             new HaRuntime(
                 config,
                 SharedTargets.warning(node.config()).stream().toList(),
+                () -> node.gossip().map(Pairs::allUpgraded).orElse(true),
                 world,
                 elections,
                 receivers,
@@ -83,6 +86,13 @@ public final class Pairs implements Feature {
       throw portTaken;
     }
     return new Pairs(runtime, () -> runtime.stop().thenRunAsync(file::stop, node.world().loop()));
+  }
+
+  private static boolean allUpgraded(Gossip gossip) {
+    return gossip.mesh().peers().stream()
+        .filter(peer -> peer.state().reachable())
+        .flatMap(peer -> Build.parse(peer.release()).protocolLevel().stream())
+        .allMatch(ProtocolLevel.RELEASE_0_13::isSupportedBy);
   }
 
   private static HaRuntime.ElectionsStart gossipedAndSaved(

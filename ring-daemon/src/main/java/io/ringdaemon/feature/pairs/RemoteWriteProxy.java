@@ -1,5 +1,7 @@
 package io.ringdaemon.feature.pairs;
 
+import java.util.stream.Stream;
+import java.util.function.BooleanSupplier;
 import static io.ringdaemon.feature.pairs.ReceiverAnswer.EXEMPLARS;
 import static io.ringdaemon.feature.pairs.ReceiverAnswer.HISTOGRAMS;
 import static io.ringdaemon.feature.pairs.ReceiverAnswer.SAMPLES;
@@ -69,8 +71,9 @@ final class RemoteWriteProxy implements HttpHandler {
    * The options.
    *
    * @param tenantHeader names the tenant; requests without it belong to {@code anonymous}
+   * @param allUpgraded whether no daemon of 0.12.0 is among the peers
    */
-  record Settings(WriteRequest.Labels labels, String tenantHeader) {}
+  record Settings(WriteRequest.Labels labels, String tenantHeader, BooleanSupplier allUpgraded) {}
 
   private final World world;
   private final Settings settings;
@@ -111,7 +114,7 @@ final class RemoteWriteProxy implements HttpHandler {
     this.receivers = receivers;
     this.senders =
         new Senders(
-            world::nanoTime, (tenant, cluster) -> tracker.elected(tenant, cluster).isPresent());
+            world::nanoTime, (tenant, cluster) -> tracker.elected(tenant, cluster).isPresent(), settings.allUpgraded());
     this.collisions = new LabelCollisions(settings.labels(), world::nanoTime);
     this.executor = executor;
     this.mostKib = (int) Math.min(Integer.MAX_VALUE, memory / KIB);
@@ -132,7 +135,9 @@ final class RemoteWriteProxy implements HttpHandler {
   }
 
   List<Finding> collisions() {
-    return collisions.problems();
+    return Stream.concat(
+            collisions.problems().stream(), collisions.ofRules(senders.sharedRules()).stream())
+        .toList();
   }
 
   private LongAdder samples(String outcome) {
@@ -286,7 +291,7 @@ final class RemoteWriteProxy implements HttpHandler {
               bytes,
               incoming.format,
               settings.labels(),
-              scrapes -> senders.find(incoming.tenant, scrapes));
+              scrapes -> senders.find(incoming.tenant, incoming.request.caller().address(), scrapes));
       collisions.search(request);
       return decide(incoming, request, undecided);
     } finally {

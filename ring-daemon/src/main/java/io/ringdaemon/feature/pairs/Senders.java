@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.pairs;
 
+import java.util.function.BooleanSupplier;
 import io.ringdaemon.feature.pairs.WriteRequest.Scrape;
 import io.ringdaemon.feature.pairs.WriteRequest.Source;
 import io.ringdaemon.hatracker.ClusterId;
@@ -29,10 +30,13 @@ import java.util.stream.Stream;
  *   <li>or else the only pair that has sent that value with that replica's name before.
  * </ol>
  *
- * <p>Series keep the pair that their label names if they come from a relay, if they have no
- * instance, or if two pairs send them for the same target. In the last two cases two pairs could
- * write the very same series, which receivers refuse. If the other pair sends to another daemon,
- * only those refusals show it.
+ * <p>Series without an instance, such as those of rules, have no {@code up}. So their first rule is
+ * the only pair whose {@code up} comes with their replica's name from the same address.
+ *
+ * <p>Series keep the pair that their label names if they come from a relay, or if two pairs send
+ * them for the same target or with the same labels. The two pairs would then write the very same
+ * series, which receivers refuse. If the other pair sends to another daemon, only those refusals
+ * show it.
  *
  * <p><b>Threading:</b> any thread. <b>Bounds:</b> those of {@link Sightings}.
  */
@@ -50,15 +54,21 @@ final class Senders {
 
   private record Target(Name cluster, long hash) {}
 
+  /** A replica's name at the address of a client. */
+  private record Client(Name replica, String address) {}
+
   private record Moment(long target, long time) {}
 
   private final LongSupplier nanoTime;
   private final BiPredicate<String, String> hasElection;
+  private final BooleanSupplier allFollowRules;
 
   /** The labels of the series {@code up}, in both directions. */
   private final Sightings<Name, String> clustersOfReplica = new Sightings<>();
 
   private final Sightings<Name, String> replicasOfCluster = new Sightings<>();
+
+  private final Sightings<Client, String> clustersOfClient = new Sightings<>();
 
   /** By cluster, the replicas that came in one request with another replica. */
   private final Sightings<Name, String> relayed = new Sightings<>();
@@ -78,6 +88,12 @@ final class Senders {
 
   private final Sightings<Target, String> writers = new Sightings<>();
 
+  /** Apart from {@link #writers}, because rules can have more series than a table has room for. */
+  private final Sightings<Target, String> writersOfRules = new Sightings<>();
+
+  /** The own labels of series without an instance that several pairs write. It has one key. */
+  private final Sightings<String, String> sharedRules = new Sightings<>();
+
   /** By tenant, the own labels in requests that the receiver has refused, and keeps refusing. */
   private final Sightings<String, String> refused = new Sightings<>();
 
@@ -85,32 +101,42 @@ final class Senders {
 
   private long cleanedAt;
 
-  /** {@code hasElection} is asked with a tenant and a cluster. */
-  Senders(LongSupplier nanoTime, BiPredicate<String, String> hasElection) {
+  /**
+   * @param hasElection is asked with a tenant and a cluster
+   * @param allFollowRules whether the other daemons look for the senders of series without an
+   *     instance too. Otherwise two daemons could each forward one replica's copy
+   */
+  Senders(
+      LongSupplier nanoTime,
+      BiPredicate<String, String> hasElection,
+      BooleanSupplier allFollowRules) {
+    this.allFollowRules = allFollowRules;
     this.nanoTime = nanoTime;
     this.hasElection = hasElection;
     this.cleanedAt = nanoTime.getAsLong();
   }
 
   /** The senders of those {@code scrapes} of a request whose label may not name them. */
-  synchronized Map<Scrape, Source> find(String tenant, List<Scrape> scrapes) {
+  synchronized Map<Scrape, Source> find(String tenant, String address, List<Scrape> scrapes) {
     long now = nanoTime.getAsLong();
     if (now - cleanedAt > CLEANUP_INTERVAL.toNanos()) {
       cleanedAt = now;
       Stream.of(
               clustersOfReplica,
               replicasOfCluster,
+              clustersOfClient,
               relayed,
               accompanied,
               suspected,
               senders,
               proven,
               writers,
+              writersOfRules,
               refused,
               contested)
           .forEach(it -> it.forgetOld(now));
     }
-    return new Search(tenant, scrapes, now).run();
+    return new Search(tenant, address, scrapes, now).run();
   }
 
   /** The receiver has found a second writer for some series of a request with these labels. */
@@ -123,16 +149,24 @@ final class Senders {
     }
   }
 
+  /** The own labels of series without an instance that are stored for only one of their pairs. */
+  synchronized List<String> sharedRules() {
+    sharedRules.forgetOld(nanoTime.getAsLong());
+    return sharedRules.of("").stream().sorted().toList();
+  }
+
   /** The search in one request. */
   private final class Search {
     private final String tenant;
+    private final String address;
     private final List<Scrape> scrapes;
     private final long now;
     private final Map<Source, List<Scrape>> byLabels;
     private final Map<Moment, Source> scrapers = new HashMap<>();
 
-    Search(String tenant, List<Scrape> scrapes, long now) {
+    Search(String tenant, String address, List<Scrape> scrapes, long now) {
       this.tenant = tenant;
+      this.address = address;
       this.scrapes = scrapes;
       this.now = now;
       this.byLabels = scrapes.stream().collect(Collectors.groupingBy(Scrape::labeled));
@@ -153,10 +187,14 @@ final class Senders {
         }
         if (contested.of(tenant).contains(source.cluster())) {
           contested.add(tenant, source.cluster(), now); // for as long as the label exists
+          if (own.stream().anyMatch(it -> !it.hasInstance())) {
+            sharedRules.add("", source.cluster(), now);
+          }
         }
         if (own.stream().anyMatch(it -> it.upTime().isPresent())) {
           clustersOfReplica.add(name(source.replica()), source.cluster(), now);
           replicasOfCluster.add(name(source.cluster()), source.replica(), now);
+          clustersOfClient.add(client(source), source.cluster(), now);
         }
       });
       List<Source> doubtful = byLabels.keySet().stream().filter(this::mayBeOwnLabel).toList();
@@ -178,9 +216,16 @@ final class Senders {
       Map<Scrape, Source> found = new HashMap<>();
       for (Source labeled : doubtful) {
         Source likely = pairs.contains(labeled) ? labeled : likelySender(labeled, pairs);
+        Source ofRules = pairOfClient(labeled).orElse(likely);
+        boolean followsRules = ofRules.equals(labeled) || allFollowRules.getAsBoolean();
         for (Scrape scrape : byLabels.getOrDefault(labeled, List.of())) {
-          if (scrape.target() != Scrape.NO_INSTANCE) {
+          if (scrape.target() == Scrape.UNKNOWN) {
+            continue;
+          }
+          if (scrape.hasInstance()) {
             found.put(scrape, senderOf(scrape, likely, pairs.contains(labeled)));
+          } else if (followsRules) {
+            found.put(scrape, senderOfRule(scrape, ofRules, pairs.contains(labeled)));
           }
         }
       }
@@ -191,7 +236,20 @@ final class Senders {
       Name cluster = name(labeled.cluster());
       return !relayed.of(cluster).contains(labeled.replica())
           && !contested.of(tenant).contains(labeled.cluster())
-          && (byLabels.size() > 1 || !senders.of(cluster).isEmpty());
+          && (byLabels.size() > 1
+              || !senders.of(cluster).isEmpty()
+              || pairOfClient(labeled).isPresent());
+    }
+
+    private Client client(Source source) {
+      return new Client(name(source.replica()), address);
+    }
+
+    /** The sender of series without an instance. Empty if their label names a pair of theirs. */
+    private Optional<Source> pairOfClient(Source labeled) {
+      return only(clustersOfClient.of(client(labeled)).stream()
+              .map(cluster -> new Source(cluster, labeled.replica())))
+          .filter(pair -> !pair.equals(labeled) && !isPair(labeled));
     }
 
     private boolean isPair(Source source) {
@@ -254,6 +312,19 @@ final class Senders {
         writers.add(target, sender.cluster(), now);
       }
       return writers.of(target).size() > 1 ? labeled : sender;
+    }
+
+    private Source senderOfRule(Scrape series, Source sender, boolean namesPair) {
+      Source labeled = series.labeled();
+      Target target = new Target(name(labeled.cluster()), series.target());
+      if (!sender.equals(labeled) || (namesPair && !writersOfRules.of(target).isEmpty())) {
+        writersOfRules.add(target, sender.cluster(), now);
+      }
+      if (writersOfRules.of(target).size() > 1) {
+        sharedRules.add("", labeled.cluster(), now);
+        return labeled;
+      }
+      return sender;
     }
   }
 

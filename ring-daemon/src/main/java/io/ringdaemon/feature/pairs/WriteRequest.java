@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.pairs;
 
+import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.kv.MalformedValueException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -62,11 +63,15 @@ abstract class WriteRequest {
    */
   private record DaemonSeries(int row, Content content, int previous) {}
 
-  /** The series of a request that have the same cluster, replica, job and instance. */
+  /**
+   * The series of a request that have the same cluster, replica, job and instance. A series without
+   * an instance, such as the result of a rule, is one by itself.
+   */
   static final class Scrape {
-    static final long NO_INSTANCE = 0;
+    /** The target of all series beyond {@link WriteRequest#MAX_SCRAPES}. */
+    static final long UNKNOWN = 0;
 
-    private record Key(Source labeled, long target) {}
+    private record Key(Source labeled, long target, boolean hasInstance) {}
 
     private final Key key;
     private final int index;
@@ -84,9 +89,13 @@ abstract class WriteRequest {
       return key.labeled;
     }
 
-    /** A hash of job and instance. */
+    /** A hash of job and instance. Without an instance, of all labels but cluster and replica. */
     long target() {
       return key.target;
+    }
+
+    boolean hasInstance() {
+      return key.hasInstance;
     }
 
     /** Of the earliest sample. */
@@ -174,6 +183,11 @@ abstract class WriteRequest {
   private long jobHash;
   private long instanceHash; // 0 if it has no instance
 
+  // Most series have an instance, so the other labels are only noted at first, and hashed later.
+  private final int[] unhashed = new int[4 * 32]; // where each name and value begins and ends
+  private int unhashedLength;
+  private long labelsHash;
+
   /** The rows of the daemon's metrics that describe another pair than their sender's. */
   private final List<Integer> aboutOthers = new ArrayList<>();
 
@@ -235,6 +249,8 @@ abstract class WriteRequest {
       isUp = false;
       jobHash = 0;
       instanceHash = 0;
+      unhashedLength = 0;
+      labelsHash = 0;
       int source = parseSeries(reader, row, content);
       if (!isDaemonMetric) {
         series.set(row, SOURCE, addToScrape(sources.get(source), content).index);
@@ -250,16 +266,17 @@ abstract class WriteRequest {
     return ofDaemon;
   }
 
-  /** In a request with very many targets, the last ones count as series without an instance. */
+  /** In a request with very many targets, the last ones aren't told apart. */
   private Scrape addToScrape(Source labeled, Content content) {
-    long target = instanceHash == 0 ? Scrape.NO_INSTANCE : instanceHash + Long.reverse(jobHash);
+    boolean hasInstance = instanceHash != 0;
+    long target = hasInstance ? instanceHash + Long.reverse(jobHash) : hashLabels();
     Scrape scrape = lastScrape;
     if (scrape == null || scrape.target() != target || !scrape.labeled().equals(labeled)) {
-      Scrape.Key key = new Scrape.Key(labeled, target);
+      Scrape.Key key = new Scrape.Key(labeled, target, hasInstance);
       boolean fits = scrapes.size() < MAX_SCRAPES || scrapes.containsKey(key);
       scrape =
           scrapes.computeIfAbsent(
-              fits ? key : new Scrape.Key(labeled, Scrape.NO_INSTANCE),
+              fits ? key : new Scrape.Key(labeled, Scrape.UNKNOWN, hasInstance),
               it -> new Scrape(it, scrapes.size()));
       lastScrape = scrape;
     }
@@ -339,6 +356,24 @@ abstract class WriteRequest {
     } else if (DaemonMetrics.isText("instance", bytes, nameFrom, nameTo)) {
       instanceHash = hash(valueFrom, valueTo);
     }
+    if (instanceHash == 0) {
+      if (unhashedLength == unhashed.length) {
+        hashLabels();
+      }
+      unhashed[unhashedLength++] = nameFrom;
+      unhashed[unhashedLength++] = nameTo;
+      unhashed[unhashedLength++] = valueFrom;
+      unhashed[unhashedLength++] = valueTo;
+    }
+  }
+
+  /** Adds the noted labels to the hash of the series, and returns that. */
+  private long hashLabels() {
+    for (int at = 0; at < unhashedLength; at += 2) {
+      labelsHash = Hashes.mixed(labelsHash + hash(unhashed[at], unhashed[at + 1]));
+    }
+    unhashedLength = 0;
+    return labelsHash;
   }
 
   private long hash(int from, int to) {

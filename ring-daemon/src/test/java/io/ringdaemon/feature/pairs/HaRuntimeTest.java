@@ -121,6 +121,7 @@ class HaRuntimeTest {
                     new HaRuntime(
                         config,
                         List.of(),
+                        () -> true,
                         world,
                         (tracker, listener, memory) ->
                             new ReplicaElections(
@@ -227,6 +228,21 @@ class HaRuntimeTest {
     HttpResponse<String> response = post(WriteFormat.V1, series("prod", "a"));
     assertThat(response.statusCode()).isEqualTo(answer);
     assertThat(response.headers().firstValue("Retry-After")).contains("7");
+  }
+
+  @Test
+  void eachPairsRulesAreStoredAndOnlyASeriesOfBothIsAProblem() throws Exception {
+    for (String pair : List.of("eu", "us")) {
+      post(WriteFormat.V1, series(pair, pair + "-0"));
+      Series rule = Series.of(1_000, "__name__", "sum", "of", pair, "pair", "es", "server", pair + "-0");
+      assertThat(post(WriteFormat.V1, rule).statusCode()).isEqualTo(204);
+    }
+    assertThat(received).hasSize(4);
+    assertThat(proxy.problems().orElseThrow()).isEmpty();
+
+    post(WriteFormat.V1, Series.of(2_000, "__name__", "sum", "of", "eu", "pair", "es", "server", "us-0"));
+    assertThat(proxy.problems().orElseThrow())
+        .anyMatch(it -> it.what().contains("Several pairs send the same series"));
   }
 
   @Test

@@ -99,6 +99,7 @@ final class RemoteWriteBench {
                 new HaRuntime(
                     config,
                     List.of(),
+                    () -> true,
                     world,
                     (tracker, listener, memory) ->
                         new ReplicaElections(

@@ -19,8 +19,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SendersTest {
   private final Set<String> elections = new HashSet<>();
   private long nanos;
+  private boolean allUpgraded = true;
+  private String address = "10.0.0.1";
   private final Senders senders =
-      new Senders(() -> nanos, (tenant, cluster) -> elections.contains(cluster));
+      new Senders(() -> nanos, (tenant, cluster) -> elections.contains(cluster), () -> allUpgraded);
   private WriteFormat format = WriteFormat.V1;
 
   private static Series series(String text) {
@@ -47,7 +49,7 @@ class SendersTest {
             WriteRequests.of(format, series),
             format,
             new Labels("cluster", "replica"),
-            scrapes -> senders.find("anonymous", scrapes));
+            scrapes -> senders.find("anonymous", address, scrapes));
     return IntStream.range(0, series.size())
         .mapToObj(row -> request.sourceOf(row).cluster())
         .collect(Collectors.joining(" "));
@@ -100,6 +102,47 @@ class SendersTest {
     assertThat(pairsOf("docs es/us-0 y 3")).isEqualTo("us");
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void theSeriesOfARuleCountForThePairThatHasComputedThem(WriteFormat each) {
+    format = each;
+    elections.addAll(List.of("es", "us"));
+    pairsOf("up eu/eu-0 x 1");
+    pairsOf("up us/us-0 y 1");
+
+    assertThat(pairsOf("sum es/eu-0 - 2")).isEqualTo("eu");
+    assertThat(pairsOf("max es/us-0 - 2", "up us/us-0 y 2")).isEqualTo("us us");
+    assertThat(pairsOf("lag us/eu-0 - 3")).as("a label that names a pair").isEqualTo("eu");
+    assertThat(pairsOf("own us/us-0 - 3")).isEqualTo("us");
+    assertThat(senders.sharedRules()).isEmpty();
+
+    allUpgraded = false;
+    assertThat(pairsOf("sum es/eu-0 - 4")).isEqualTo("es");
+  }
+
+  @Test
+  void pairsWhoseReplicasHaveTheSameNamesAreToldApartByTheirAddresses() {
+    pairsOf("up eu/a x 1");
+    address = "10.0.0.2";
+    pairsOf("up us/a y 1");
+    assertThat(pairsOf("sum es/a - 2")).isEqualTo("us");
+
+    address = "10.0.0.3";
+    assertThat(pairsOf("sum asia/a - 2")).as("a pair that sends only rules").isEqualTo("asia");
+  }
+
+  @Test
+  void aRuleWhoseSeriesTwoPairsWouldBothWriteKeepsItsOwnElectionAndIsReported() {
+    assertThat(pairsOf("sum es/eu-0 - 1", "up eu/eu-0 x 1")).isEqualTo("eu eu");
+    assertThat(pairsOf("sum es/us-0 - 2", "max es/us-0 - 2", "up us/us-0 y 2"))
+        .isEqualTo("es us us");
+    assertThat(pairsOf("sum es/eu-0 - 3")).isEqualTo("es");
+    assertThat(senders.sharedRules()).containsExactly("es");
+
+    nanos += Duration.ofMinutes(11).toNanos();
+    assertThat(senders.sharedRules()).isEmpty();
+  }
+
   @Test
   void theSeriesOfARelayKeepTheirLabels() {
     assertThat(pairsOf("up eu/a x 1", "docs es/a x 1", "load us/a y 2", "load us/b y 3"))
@@ -138,7 +181,7 @@ class SendersTest {
   @Test
   void seriesThatTwoPairsWouldBothWriteKeepAnElectionOfTheirOwn() {
     assertThat(pairsOf("docs es/eu-0 x 1", "sum es/eu-0 - 1", "up eu/eu-0 x 1"))
-        .isEqualTo("eu es eu");
+        .isEqualTo("eu eu eu");
     assertThat(pairsOf("docs es/us-0 x 2", "up us/us-0 x 2")).isEqualTo("es us");
     assertThat(pairsOf("docs es/eu-0 x 3", "up eu/eu-0 x 3")).isEqualTo("es eu");
 
