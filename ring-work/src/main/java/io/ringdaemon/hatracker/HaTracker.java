@@ -64,6 +64,7 @@ public final class HaTracker {
    * @param standby the replica whose samples were dropped last; empty if this node dropped none
    * @param standbySeen how long ago that was
    * @param duplicates samples that this node dropped
+   * @param undelivered for how long the receiver is known to have stored none of its samples
    */
   public record ClusterStatus(
       ClusterId id,
@@ -74,7 +75,8 @@ public final class HaTracker {
       boolean isAssumed,
       String standby,
       Duration standbySeen,
-      long duplicates) {}
+      long duplicates,
+      Duration undelivered) {}
 
   private static final class Cluster {
     private static final AtomicLongFieldUpdater<Cluster> DUPLICATES =
@@ -118,6 +120,9 @@ public final class HaTracker {
     /** When the receiver's Retry-After ends. It outlasts the success of a parallel request. */
     private volatile long retryAfterEnds;
 
+    /** Outlasts an election, because the receiver may refuse both replicas. */
+    private volatile @Nullable Delivery delivery;
+
     private Cluster(ReplicaDesc elected, String replica, long nanos, long millis) {
       this.elected = elected;
       this.replica = replica;
@@ -154,6 +159,11 @@ public final class HaTracker {
         replica = name;
       }
       elected = next;
+    }
+
+    private Duration undelivered(long nanos) {
+      Delivery last = delivery;
+      return last != null && last.isValid(nanos) ? last.failingFor() : Duration.ZERO;
     }
 
     private boolean isAssumed() {
@@ -233,6 +243,14 @@ public final class HaTracker {
     Cluster known = clusters.get(ClusterId.key(tenant, cluster));
     if (known != null) {
       known.unanswered.incrementAndGet();
+    }
+  }
+
+  /** A request with samples of the cluster has ended, and the receiver has stored some or none. */
+  public void attempted(String tenant, String cluster, boolean storedAny, long nanos) {
+    Cluster known = clusters.get(ClusterId.key(tenant, cluster));
+    if (known != null) {
+      known.delivery = Delivery.own(known.delivery, !storedAny, nanos);
     }
   }
 
@@ -419,6 +437,25 @@ public final class HaTracker {
     }
   }
 
+  /** This node's latest request with the cluster's samples, unless it is outdated. */
+  Optional<Delivery> ownDelivery(String key, long nanos) {
+    return Optional.ofNullable(clusters.get(key))
+        .map(known -> known.delivery)
+        .filter(last -> last.isOwn() && last.isValid(nanos));
+  }
+
+  /**
+   * Another node's request has ended at {@code endedAt}. A node that gets a standby's samples asks
+   * again within the failover timeout, so the report counts for twice that time.
+   */
+  void attemptedElsewhere(String key, long endedAt, Duration failingFor, long nanos) {
+    Cluster known = clusters.get(key);
+    if (known != null) {
+      known.delivery =
+          Delivery.heard(known.delivery, endedAt, failingFor, nanos + 2 * timeoutNanos);
+    }
+  }
+
   /** Another node is gone. Elected replicas may have sent to it until now. */
   void lostNode(long nanos) {
     for (Cluster known : clusters.values()) {
@@ -457,11 +494,24 @@ public final class HaTracker {
         .toList();
   }
 
-  /** Clusters of which only other nodes can know that samples have arrived lately. */
+  /**
+   * Clusters of which only other nodes can know that samples have lately arrived or been stored.
+   */
   List<String> unconfirmed(long nanos) {
     return clusters.entrySet().stream()
-        .filter(it -> it.getValue().isAssumed() || nanos - it.getValue().seen >= timeoutNanos / 2)
+        .filter(it ->
+            it.getValue().isAssumed()
+                || nanos - it.getValue().seen >= timeoutNanos / 2
+                || it.getValue().undelivered(nanos).isPositive())
         .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** The clusters of which the receiver has stored nothing for {@code duration}. Any thread. */
+  public List<ClusterStatus> undelivered(Duration duration, long nanos) {
+    return clusters.entrySet().stream()
+        .filter(entry -> entry.getValue().undelivered(nanos).compareTo(duration) >= 0)
+        .map(entry -> status(ClusterId.parse(entry.getKey()), entry.getValue(), nanos))
         .toList();
   }
 
@@ -483,7 +533,8 @@ public final class HaTracker {
         cluster.isAssumed(),
         cluster.standby,
         age(nanos, cluster.standbySeen),
-        cluster.duplicates);
+        cluster.duplicates,
+        cluster.undelivered(nanos));
   }
 
   private static Duration age(long nanos, long then) {

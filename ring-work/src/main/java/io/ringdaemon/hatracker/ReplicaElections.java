@@ -538,6 +538,13 @@ public final class ReplicaElections implements Elections {
           .setAgeMillis(Math.max(0, TimeUnit.NANOSECONDS.toMillis(world.nanoTime() - last.nanos())))
           .setNewestSampleMillis(last.newestSample());
     }
+    long now = world.nanoTime();
+    tracker
+        .ownDelivery(key, now)
+        .ifPresent(it ->
+            seen.getDeliveryBuilder()
+                .setAgeMillis(Math.max(0, TimeUnit.NANOSECONDS.toMillis(now - it.endedAt())))
+                .setFailingMillis(it.failingFor().toMillis()));
     return seen.build();
   }
 
@@ -567,9 +574,20 @@ public final class ReplicaElections implements Elections {
         });
   }
 
+  private static Duration bounded(long millis) {
+    return Duration.ofMillis(Math.clamp(millis, 0, MAX_AGE_MILLIS));
+  }
+
   private void learn(HaSighting seen) {
-    long age = Math.clamp(seen.getAgeMillis(), 0, MAX_AGE_MILLIS);
-    long nanos = world.nanoTime() - TimeUnit.MILLISECONDS.toNanos(age);
+    long now = world.nanoTime();
+    long nanos = now - bounded(seen.getAgeMillis()).toNanos();
+    if (seen.hasDelivery()) {
+      tracker.attemptedElsewhere(
+          seen.getCluster(),
+          now - bounded(seen.getDelivery().getAgeMillis()).toNanos(),
+          bounded(seen.getDelivery().getFailingMillis()),
+          now);
+    }
     if (!seen.getReplica().isEmpty()) {
       tracker.seenElsewhere(
           seen.getCluster(), seen.getReplica(), nanos, seen.getNewestSampleMillis());

@@ -101,6 +101,52 @@ class ReplicaElectionsTest {
     assertThat(idle.elected("prod")).isEqualTo("mistyped");
   }
 
+  @Test
+  void theOtherNodesLearnThatTheReceiverStoresNothingAndThatItDoesAgain() {
+    TestNodes all = new TestNodes(3, 1, TestNodes.settings());
+    Node ofElected = all.nodes.get(0);
+    Node ofStandby = all.nodes.get(1);
+    Node idle = all.nodes.get(2);
+    for (boolean stores : List.of(true, false, true)) {
+      long end = all.time.nanoTime() + TestNodes.TIMEOUT.multipliedBy(2).toNanos();
+      while (all.time.nanoTime() < end) {
+        ofElected.samples(
+            "prod",
+            "a",
+            verdict -> ofElected.tracker.attempted("t", "prod", stores, ofElected.loop.nanoTime()));
+        all.time.runFor(ROUND);
+        ofStandby.samples("prod", "b", verdict -> {});
+        all.time.runFor(ROUND);
+      }
+      assertThat(refreshed(all, idle).undelivered().isZero()).isEqualTo(stores);
+      for (Node node : all.nodes) {
+        assertThat(node.tracker.undelivered(Duration.ofSeconds(10), node.loop.nanoTime()))
+            .hasSize(stores ? 0 : 1);
+      }
+    }
+  }
+
+  @Test
+  void aShortFailureThatAnotherNodeHasReportedNeverGrowsIntoALongOne() {
+    TestNodes all = new TestNodes(2, 1, TestNodes.settings());
+    Node busy = all.nodes.get(0);
+    Node idle = all.nodes.get(1);
+    busy.samples("prod", "a", verdict -> {});
+    all.time.runFor(TestNodes.TIMEOUT);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      busy.tracker.attempted("t", "prod", false, busy.loop.nanoTime());
+      all.time.runFor(ROUND);
+    }
+    Duration reported = refreshed(all, idle).undelivered();
+    assertThat(reported).isPositive().isLessThan(ROUND.multipliedBy(2));
+
+    all.time.runFor(TestNodes.TIMEOUT);
+    assertThat(idle.tracker.clusters(idle.loop.nanoTime()).get(0).undelivered())
+        .isEqualTo(reported);
+    all.time.runFor(TestNodes.TIMEOUT);
+    assertThat(idle.tracker.clusters(idle.loop.nanoTime()).get(0).undelivered()).isZero();
+  }
+
   private static HaTracker.ClusterStatus refreshed(TestNodes all, Node node) {
     List<Boolean> answers = new ArrayList<>();
     node.enter(elections -> elections.refresh().thenAccept(answers::add));

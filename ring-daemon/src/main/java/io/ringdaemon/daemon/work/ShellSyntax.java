@@ -32,7 +32,8 @@ final class ShellSyntax {
     }
     if (BUILT_IN.contains(word)) {
       return Optional.of(
-          "Can't run %s: it is a part of the shell, not a program. %s".formatted(word, USE_A_SHELL));
+          "Can't run %s: it is a part of the shell, not a program. %s"
+              .formatted(word, USE_A_SHELL));
     }
     return SPECIAL.matcher(word).find()
         ? Optional.of(

@@ -98,10 +98,11 @@ final class CallingLine {
 
   private Sequel sequelInLine(List<Command> line, int nesting) {
     return strongest(
-        IntStream.range(0, line.size()).mapToObj(at -> {
-          Sequel own = sequel(line.get(at).words(), nesting);
-          return own == Sequel.CALLER ? sequelOfFirst(line.subList(at, line.size())) : own;
-        }));
+        IntStream.range(0, line.size())
+            .mapToObj(at -> {
+              Sequel own = sequel(line.get(at).words(), nesting);
+              return own == Sequel.CALLER ? sequelOfFirst(line.subList(at, line.size())) : own;
+            }));
   }
 
   private static Sequel strongest(Stream<Sequel> sequels) {

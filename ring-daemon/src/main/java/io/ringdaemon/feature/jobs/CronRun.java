@@ -1,6 +1,5 @@
 package io.ringdaemon.feature.jobs;
 
-import java.util.function.IntSupplier;
 import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.IntSupplier;
 
 /**
  * Runs a cron job if it is this host's turn. Once begun, the command runs to its end, whatever
@@ -23,7 +23,8 @@ import java.util.Map;
  * @param maxTime the command is stopped after this time
  * @param skippedExit the exit code if the job doesn't run here
  */
-record CronRun(JobClient job, LeasedWork work, boolean byHand, Duration maxTime, IntSupplier skippedExit) {
+record CronRun(
+    JobClient job, LeasedWork work, boolean byHand, Duration maxTime, IntSupplier skippedExit) {
   /** How long to keep asking while no daemon or leader answers. */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 

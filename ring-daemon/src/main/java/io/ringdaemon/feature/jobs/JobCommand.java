@@ -187,7 +187,8 @@ public final class JobCommand extends CliCommand {
       Duration limit = maxTime();
       var work = new LeasedWork(LeasedCommand.Kind.CRON, command, LeasedCommand.Grace.CRON, err());
       unit.ifPresent(it -> work.afterEachRun(it::awaitGone));
-      return new CronRun(new JobClient(client, name, terms), work, now, limit, this::exitOfSkip).run();
+      return new CronRun(new JobClient(client, name, terms), work, now, limit, this::exitOfSkip)
+          .run();
     }
     Duration start = duration("start_time", startTime.orElse("1m"));
     Optional<ServiceCheck> checked = check.map(url -> new ServiceCheck(url, start, ticker()));

@@ -1,11 +1,14 @@
 package io.ringdaemon.feature.pairs;
 
+import io.ringdaemon.hatracker.HaTracker.ClusterStatus;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.health.Wording;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +22,7 @@ final class DeliveryHealth {
   private static final int MAX_CAUSE = 500;
 
   /** Shorter outages, such as a restart of the receiver, are only logged. */
-  private static final Duration REPORT_AFTER = Duration.ofSeconds(10);
+  static final Duration REPORT_AFTER = Duration.ofSeconds(10);
 
   /**
    * Without further attempts nothing waits here, for example because another replica is elected.
@@ -75,6 +78,23 @@ final class DeliveryHealth {
                         .formatted(Wording.age(duration), it.cause)),
                 "Senders keep their samples for a limited time, and discard those that are rejected.",
                 "Check the receiver, ha.forward_to, and the remote write errors of the senders."));
+  }
+
+  /** For pairs whose requests fail at another daemon, or fail here while others succeed. */
+  static Optional<Finding> ofPairs(List<ClusterStatus> undelivered) {
+    List<String> names = undelivered.stream().map(it -> it.id().cluster()).sorted().toList();
+    return undelivered.stream()
+        .map(ClusterStatus::undelivered)
+        .min(Comparator.naturalOrder())
+        .map(duration ->
+            new Finding(
+                ProblemCode.SAMPLES_UNDELIVERED,
+                Finding.Level.WARNING,
+                "not delivered",
+                "The receiver has stored no samples of %s for %s."
+                    .formatted(Wording.names(names), Wording.age(duration)),
+                "Senders keep their samples for a limited time, and discard those that are rejected.",
+                "Check the remote write errors of the elected replica, and the daemon that it sends to."));
   }
 
   private Optional<Outage> current(long nanos) {

@@ -1,6 +1,5 @@
 package io.ringdaemon.feature.pairs;
 
-import java.util.function.BooleanSupplier;
 import io.ringdaemon.daemon.config.HaConfig;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.hatracker.ClusterId;
@@ -29,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -111,7 +111,8 @@ final class HaRuntime implements PairSource {
             world,
             new RemoteWriteProxy.Settings(
                 new WriteRequest.Labels(config.clusterLabel(), config.replicaLabel()),
-                config.tenantHeader(), allUpgraded),
+                config.tenantHeader(),
+                allUpgraded),
             tracker,
             (tenant, source, arrival) ->
                 onLoop(() -> elections.settle(tenant, source.cluster(), source.replica(), arrival)),

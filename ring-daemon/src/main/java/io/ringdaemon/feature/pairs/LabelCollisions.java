@@ -1,18 +1,18 @@
 package io.ringdaemon.feature.pairs;
 
-import io.ringdaemon.web.health.Wording;
-import java.util.Optional;
 import io.ringdaemon.feature.pairs.WriteRequest.Identity;
 import io.ringdaemon.feature.pairs.WriteRequest.Labels;
 import io.ringdaemon.feature.pairs.WriteRequest.Source;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.health.Wording;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;

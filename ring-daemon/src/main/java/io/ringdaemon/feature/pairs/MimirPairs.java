@@ -48,6 +48,7 @@ final class MimirPairs {
         false,
         "",
         Duration.ZERO,
-        0);
+        0,
+        Duration.ZERO);
   }
 }

@@ -1,7 +1,5 @@
 package io.ringdaemon.feature.pairs;
 
-import io.ringdaemon.internal.ProtocolLevel;
-import io.ringdaemon.internal.Build;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.ringdaemon.daemon.config.HaConfig;
 import io.ringdaemon.daemon.config.KvStoreConfig;
@@ -19,7 +17,9 @@ import io.ringdaemon.hatracker.HaTracker;
 import io.ringdaemon.hatracker.ReplicaDescCodec;
 import io.ringdaemon.hatracker.ReplicaElections;
 import io.ringdaemon.hatracker.StoredElections;
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.internal.Heap;
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;

@@ -34,6 +34,7 @@ record PairsPage(PairSource source) {
   private enum Arrivals {
     ARRIVING("arriving", Level.WELL),
     UNKNOWN("not known yet", Level.NOTICE),
+    NOT_STORED("not stored", Level.WARNING),
     SILENT("silent", Level.WARNING);
 
     private final String word;
@@ -45,6 +46,9 @@ record PairsPage(PairSource source) {
     }
 
     static Arrivals of(ClusterStatus cluster, HaStatus status, boolean isRefreshed) {
+      if (cluster.undelivered().compareTo(DeliveryHealth.REPORT_AFTER) >= 0) {
+        return NOT_STORED;
+      }
       if (status.isSilent(cluster)) {
         return isRefreshed ? SILENT : UNKNOWN;
       }
@@ -101,7 +105,7 @@ record PairsPage(PairSource source) {
                         ? "only a daemon that gets its samples sees it"
                         : When.relative(it.standbySeen()))
             .number("Dropped here", ClusterStatus::duplicates)
-            .warnIf(it -> arrivals.apply(it) == Arrivals.SILENT)
+            .warnIf(it -> arrivals.apply(it).level == Level.WARNING)
             .actions(it -> status.elsewhere() ? List.of() : actions(it));
     String subject =
         status.elsewhere()

@@ -1,7 +1,5 @@
 package io.ringdaemon.feature.pairs;
 
-import java.util.stream.Stream;
-import java.util.function.BooleanSupplier;
 import static io.ringdaemon.feature.pairs.ReceiverAnswer.EXEMPLARS;
 import static io.ringdaemon.feature.pairs.ReceiverAnswer.HISTOGRAMS;
 import static io.ringdaemon.feature.pairs.ReceiverAnswer.SAMPLES;
@@ -42,7 +40,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,7 +114,9 @@ final class RemoteWriteProxy implements HttpHandler {
     this.receivers = receivers;
     this.senders =
         new Senders(
-            world::nanoTime, (tenant, cluster) -> tracker.elected(tenant, cluster).isPresent(), settings.allUpgraded());
+            world::nanoTime,
+            (tenant, cluster) -> tracker.elected(tenant, cluster).isPresent(),
+            settings.allUpgraded());
     this.collisions = new LabelCollisions(settings.labels(), world::nanoTime);
     this.executor = executor;
     this.mostKib = (int) Math.min(Integer.MAX_VALUE, memory / KIB);
@@ -129,9 +131,12 @@ final class RemoteWriteProxy implements HttpHandler {
         () -> (double) health.failingFor(world.nanoTime()).toSeconds());
   }
 
-  /** Why no samples reach the receiver; empty if they do, or if this daemon has none for it. */
+  /** Why no samples of this daemon, or none of some pair, reach the receiver. */
   Optional<Finding> problem() {
-    return health.problem(world.nanoTime());
+    long nanos = world.nanoTime();
+    return health
+        .problem(nanos)
+        .or(() -> DeliveryHealth.ofPairs(tracker.undelivered(DeliveryHealth.REPORT_AFTER, nanos)));
   }
 
   List<Finding> collisions() {
@@ -291,7 +296,8 @@ final class RemoteWriteProxy implements HttpHandler {
               bytes,
               incoming.format,
               settings.labels(),
-              scrapes -> senders.find(incoming.tenant, incoming.request.caller().address(), scrapes));
+              scrapes ->
+                  senders.find(incoming.tenant, incoming.request.caller().address(), scrapes));
       collisions.search(request);
       return decide(incoming, request, undecided);
     } finally {
@@ -434,6 +440,7 @@ final class RemoteWriteProxy implements HttpHandler {
     Outcome outcome = answer == null ? Outcome.TO_BE_REPEATED : answer.outcome();
     accepted.forEach((source, arrival) -> {
       String cluster = source.cluster();
+      tracker.attempted(tenant, cluster, answer != null && answer.isDelivered(), nanos);
       boolean givesWay =
           outcome == Outcome.REFUSED
               || (outcome == Outcome.REFUSED_OR_PARTLY_STORED

@@ -1,6 +1,5 @@
 package io.ringdaemon.feature.pairs;
 
-import java.util.function.BooleanSupplier;
 import io.ringdaemon.feature.pairs.WriteRequest.Scrape;
 import io.ringdaemon.feature.pairs.WriteRequest.Source;
 import io.ringdaemon.hatracker.ClusterId;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package io.ringdaemon.feature.targets;
 
-import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.internal.ProtocolLevel;
+import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Operation;

@@ -53,6 +53,7 @@ public final class FakePairs implements PairSource {
         false,
         standby,
         Duration.ofSeconds(4),
-        7_000);
+        7_000,
+        Duration.ZERO);
   }
 }

@@ -234,15 +234,32 @@ class HaRuntimeTest {
   void eachPairsRulesAreStoredAndOnlyASeriesOfBothIsAProblem() throws Exception {
     for (String pair : List.of("eu", "us")) {
       post(WriteFormat.V1, series(pair, pair + "-0"));
-      Series rule = Series.of(1_000, "__name__", "sum", "of", pair, "pair", "es", "server", pair + "-0");
+      Series rule =
+          Series.of(1_000, "__name__", "sum", "of", pair, "pair", "es", "server", pair + "-0");
       assertThat(post(WriteFormat.V1, rule).statusCode()).isEqualTo(204);
     }
     assertThat(received).hasSize(4);
     assertThat(proxy.problems().orElseThrow()).isEmpty();
 
-    post(WriteFormat.V1, Series.of(2_000, "__name__", "sum", "of", "eu", "pair", "es", "server", "us-0"));
+    post(
+        WriteFormat.V1,
+        Series.of(2_000, "__name__", "sum", "of", "eu", "pair", "es", "server", "us-0"));
     assertThat(proxy.problems().orElseThrow())
         .anyMatch(it -> it.what().contains("Several pairs send the same series"));
+  }
+
+  @Test
+  void aPairWhoseRequestsAllFailIsUndeliveredWhileAnotherSucceeds() throws Exception {
+    for (int round = 0; round < 2; round++) {
+      status = 401;
+      post(WriteFormat.V1, series("eu", "a"));
+      status = 204;
+      post(WriteFormat.V1, series("us", "a"));
+    }
+
+    assertThat(proxy.status().orElseThrow().clusters())
+        .extracting(cluster -> cluster.undelivered().isPositive())
+        .containsExactly(true, false);
   }
 
   @Test

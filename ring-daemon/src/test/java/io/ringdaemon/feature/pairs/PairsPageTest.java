@@ -2,12 +2,16 @@ package io.ringdaemon.feature.pairs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.hatracker.ClusterId;
+import io.ringdaemon.hatracker.HaTracker.ClusterStatus;
 import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.ProblemCode;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.Views;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +64,36 @@ class PairsPageTest {
     assertThat(site.get("/metrics").body())
         .contains("ha_tracker_elected_replica_changes_total{cluster=\"prod\",user=\"t\"} 2.0")
         .contains("distributor_deduped_samples_total{cluster=\"prod\",user=\"t\"} 7000.0");
+  }
+
+  @Test
+  void aPairOfWhichNothingIsStoredIsNotShownAsArriving() {
+    var refused =
+        new ClusterStatus(
+            new ClusterId("t", "prod"),
+            "a",
+            Views.NOW,
+            0,
+            Duration.ZERO,
+            false,
+            "",
+            Duration.ZERO,
+            0,
+            Duration.ofSeconds(40));
+    source.status =
+        Optional.of(
+            new HaStatus(
+                List.of(refused),
+                Duration.ofSeconds(30),
+                Optional.empty(),
+                DeliveryHealth.ofPairs(List.of(refused)),
+                false,
+                Views.NOW));
+
+    assertThat(new Site(new FakeService().with(source.feature())).page("/ha").body())
+        .contains("The receiver has stored no samples of prod for 40")
+        .containsIgnoringCase("not stored")
+        .doesNotContainIgnoringCase("arriving");
   }
 
   @Test

@@ -1,12 +1,12 @@
 package io.ringdaemon.feature.targets;
 
-import io.ringdaemon.internal.ProtocolLevel;
-import io.ringdaemon.model.InstanceDesc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ringdaemon.SteppedLoop;
 import io.ringdaemon.daemon.config.TargetsConfig;
+import io.ringdaemon.internal.ProtocolLevel;
+import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.FakeService;

@@ -1,8 +1,8 @@
 package io.ringdaemon.feature.pools.commands;
 
-import io.ringdaemon.client.internal.LeaseLapsedException;
 import io.ringdaemon.client.Item;
 import io.ringdaemon.client.ItemTask;
+import io.ringdaemon.client.internal.LeaseLapsedException;
 import io.ringdaemon.daemon.local.Background;
 import io.ringdaemon.daemon.work.Guard;
 import io.ringdaemon.daemon.work.LeasedCommand;

@@ -1,11 +1,11 @@
 package io.ringdaemon.feature.pools.commands;
 
-import java.util.Iterator;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.JsonTree;
 import io.ringdaemon.pool.PoolLimits;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,8 +42,7 @@ final class ItemCsv {
   private static final Pattern TWO_VALUES = Pattern.compile("[^,;\\t|][,;\\t|]++[^,;\\t|]");
 
   /** What can stand around a heading: the mark of a comment, or an export's apostrophe. */
-  private static final Pattern MARKS =
-      Pattern.compile("^#++\\h*+\"?+([^\"]++)\"?$|^'(name)$");
+  private static final Pattern MARKS = Pattern.compile("^#++\\h*+\"?+([^\"]++)\"?$|^'(name)$");
 
   /** A title may stand above the header. */
   private static final int MAX_HEADER_LINE = 10;

@@ -1,26 +1,26 @@
 package io.ringdaemon.feature.pools.commands;
 
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Tag;
-import java.util.function.Consumer;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.io.IOException;
-import io.ringdaemon.client.Worker;
-import io.ringdaemon.client.PoolTransport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.client.FakePool;
 import io.ringdaemon.client.Item;
+import io.ringdaemon.client.PoolTransport;
+import io.ringdaemon.client.Worker;
 import io.ringdaemon.daemon.work.Guard;
 import io.ringdaemon.daemon.work.LeasedCommand.Grace;
 import io.ringdaemon.time.LeaseTimes;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class ChildTaskTest {
@@ -91,7 +91,8 @@ class ChildTaskTest {
   void aChildThatIsStoppedForItsLeaseIsNotReportedAsFinished() throws Exception {
     var daemon = new ScriptedDaemon(5_000);
     // The renewals go on, but are too short for a child, until it has been stopped.
-    Consumer<String> say = line -> daemon.leaseMillis = line.startsWith("Starting") ? 1_700 : 60_000;
+    Consumer<String> say =
+        line -> daemon.leaseMillis = line.startsWith("Starting") ? 1_700 : 60_000;
     try (Worker _ = daemon.start(say)) {
       String request = daemon.requests.take();
       while (!request.contains("previous")) {
