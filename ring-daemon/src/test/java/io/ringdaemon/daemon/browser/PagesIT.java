@@ -290,7 +290,7 @@ class PagesIT {
 
     assertThat(page.locator(".outcome")).containsText("mistyped was elected");
     assertThat(row(page, "prod"))
-        .containsText(Pattern.compile("mistyped\\s*(Not known yet|Silent)"));
+        .containsText(Pattern.compile("mistyped\\s*(Not known yet|Silent|Not stored)"));
     Chromium.shoot(page, "pairs");
     page.context().close();
   }

@@ -250,6 +250,7 @@ class HaRuntimeTest {
 
   @Test
   void aPairWhoseRequestsAllFailIsUndeliveredWhileAnotherSucceeds() throws Exception {
+    written = "";
     for (int round = 0; round < 2; round++) {
       status = 401;
       post(WriteFormat.V1, series("eu", "a"));
