@@ -13,6 +13,7 @@ import java.lang.management.ManagementFactory;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.IntSupplier;
 
 /**
  * Runs a cron job if it is this host's turn. Once begun, the command runs to its end, whatever
@@ -21,8 +22,10 @@ import java.util.Map;
  * @param byHand whether a refusal is an error. Otherwise it is silent unless the daemon warns,
  *     because cron mails all output
  * @param maxTime the command is stopped after this time
+ * @param skippedExit the exit code if the job doesn't run here
  */
-record CronRun(JobClient job, LeasedWork work, boolean byHand, Duration maxTime) {
+record CronRun(
+    JobClient job, LeasedWork work, boolean byHand, Duration maxTime, IntSupplier skippedExit) {
   /** How long to keep asking while no daemon or leader answers. */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -36,7 +39,7 @@ record CronRun(JobClient job, LeasedWork work, boolean byHand, Duration maxTime)
       if (!warning.isEmpty() || Prompt.errorsGoToTerminal()) {
         work.say(("Not run: " + answer.problem() + " " + warning).strip());
       }
-      return ExitCode.OK;
+      return skippedExit.getAsInt();
     }
     Map<String, String> environment = job.environment(answer.orFail());
     try {

@@ -17,7 +17,9 @@ import io.ringdaemon.hatracker.HaTracker;
 import io.ringdaemon.hatracker.ReplicaDescCodec;
 import io.ringdaemon.hatracker.ReplicaElections;
 import io.ringdaemon.hatracker.StoredElections;
+import io.ringdaemon.internal.Build;
 import io.ringdaemon.internal.Heap;
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
@@ -71,6 +73,7 @@ public final class Pairs implements Feature {
             new HaRuntime(
                 config,
                 SharedTargets.warning(node.config()).stream().toList(),
+                () -> node.gossip().map(Pairs::allUpgraded).orElse(true),
                 world,
                 elections,
                 receivers,
@@ -83,6 +86,13 @@ public final class Pairs implements Feature {
       throw portTaken;
     }
     return new Pairs(runtime, () -> runtime.stop().thenRunAsync(file::stop, node.world().loop()));
+  }
+
+  private static boolean allUpgraded(Gossip gossip) {
+    return gossip.mesh().peers().stream()
+        .filter(peer -> peer.state().reachable())
+        .flatMap(peer -> Build.parse(peer.release()).protocolLevel().stream())
+        .allMatch(ProtocolLevel.RELEASE_0_13::isSupportedBy);
   }
 
   private static HaRuntime.ElectionsStart gossipedAndSaved(

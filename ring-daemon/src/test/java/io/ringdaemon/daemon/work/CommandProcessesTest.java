@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Java, the watchdog and the guard must each find the same processes, without the others. */
 @Tag("slow")
@@ -112,6 +113,26 @@ class CommandProcessesTest {
     assertThat(end(finder, command)).as("proof").isFalse();
 
     assertThat(work).noneMatch(CommandProcessesTest::runs);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "item: "})
+  void aCommandOfAnotherUserCanOpenItsStandardError(String prefix) throws Exception {
+    assumeTrue(System.getProperty("user.name").equals("root"), "only root can change users");
+    // Without a prefix, standard output isn't a pipe of ours.
+    String line = (prefix.isEmpty() ? "" : ": >/dev/stdout && ") + "echo note >/dev/stderr";
+    try (LeasedCommand command =
+        LeasedCommand.start(
+            LeasedCommand.Kind.ITEM,
+            List.of("setpriv", "--reuid=nobody", "sh", "-c", line),
+            Map.of(),
+            LeasedCommand.Grace.CRON,
+            new Renewal.Granted(Moment.now(), Duration.ofMinutes(5)),
+            Guard.none(),
+            prefix)) {
+      assertThat(command.process().waitFor()).isZero();
+      assertThat(command.end()).isTrue();
+    }
   }
 
   @Test
