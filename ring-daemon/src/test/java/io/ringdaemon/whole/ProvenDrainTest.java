@@ -179,7 +179,7 @@ class ProvenDrainTest {
     cluster.runFor(ofSeconds(1));
 
     assertThat(good.ask("GET", "/memberlist", "").body())
-        .contains("Unknown: No other host has asked for the cron job archive yet.");
+        .contains("Unknown: The next turn of the cron job archive will show whether another host");
     assertThat(cluster.hosts).map(ProvenDrainTest::lastDiskTest).isEqualTo(before);
     stops();
     assertThat(cluster.hosts)

@@ -267,6 +267,25 @@ class TrueMessagesTest {
   }
 
   @Test
+  void aRestartedServiceIsNotSaidToRunOnAHostThatHasDied() {
+    startWithWork(Layout.FIVE_HOSTS);
+    cluster.hosts.forEach(it -> it.serviceNeeds = ofHours(1));
+    cluster.until(
+        "it has failed", () -> leader.get("/api/v1/health").toString().contains("job_failing"));
+    cluster.hosts.forEach(it -> it.serviceNeeds = Duration.ZERO);
+    cluster.runFor(ofSeconds(15));
+    String host = leader.get("/api/v1/jobs/scheduler").at("/runs/0/host").asString();
+    cluster.hosts.stream().filter(it -> it.toString().equals(host)).forEach(SimHost::powerOff);
+    cluster.runFor(ofMinutes(2));
+
+    assertThat(told()).contains("host_down warning");
+    assertThat(texts())
+        .filteredOn(it -> it.contains("run again"))
+        .isNotEmpty()
+        .noneMatch(it -> it.contains("started on " + host));
+  }
+
+  @Test
   void aFailingCheckIsNotResolvedByTheDeathOfItsHost() {
     start(Layout.FIVE_HOSTS, "rings.default.auto_forget.after=2m");
     Troubles.reportCheck(other, "the replica is behind");

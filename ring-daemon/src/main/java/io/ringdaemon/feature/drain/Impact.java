@@ -176,12 +176,14 @@ record Impact(List<String> moves, List<String> stops, List<String> locks, List<S
             case RING -> keys(name, previews.get(work.name()));
             default -> "The %s.".formatted(name);
           });
+    } else if (isJob(work) && !reports.keySet().containsAll(staying)) {
+      unknown.add("Not all hosts have said whether they can run the %s.".formatted(name));
     } else if (work.kind() == Work.Kind.CRON_JOB
         && cause.isEmpty()
         && gone.containsAll(places.room().keySet())) {
-      unknown.add("No other host has asked for the %s yet.".formatted(name));
-    } else if (isJob(work) && !reports.keySet().containsAll(staying)) {
-      unknown.add("Not all hosts have said whether they can run the %s.".formatted(name));
+      unknown.add(
+          "The next turn of the %s will show whether another host runs it: none has asked since its daemon started."
+              .formatted(name));
     } else {
       stops.add(withoutPlace(work.kind(), name, places.size() - room) + cause);
     }

@@ -100,7 +100,7 @@ enum JobTrouble {
             "%s: %s.".formatted(heading(adjective), names(jobs, JobView::name)),
             effect(jobs),
             action("ring-daemon jobs " + jobs.getFirst().name()))
-        .about(jobs.stream().map(JobTrouble::lostOn).toList())
+        .about(jobs.stream().map(this::causeOn).toList())
         .ofKind(adjective)
         .stoppingWorkIf(isServiceDown || code == ProblemCode.JOB_OVERDUE);
   }
@@ -128,7 +128,7 @@ enum JobTrouble {
           "Their last run still runs on %s, and no new run begins until it has ended."
               .formatted(lastHosts);
       case SERVICE_RESTARTED ->
-          "They were started again, and run on %s. This warning ends when they have run for %d minutes."
+          "They were last started on %s. This warning ends when they have run for %d minutes."
               .formatted(lastHosts, JobRules.RECOVERED.toMinutes());
       case RUN_FAILED ->
           "Their last run failed, on %s. The next one begins as usual."
@@ -164,10 +164,14 @@ enum JobTrouble {
     return Wording.names(jobs.stream().map(name).distinct().toList());
   }
 
-  /** Empty unless the last run of a cron job was lost. A lost service should have moved by now. */
-  private static String lostOn(JobView job) {
-    return !job.isService() && !job.overdue() && job.last().getState() == JobRun.State.LOST
-        ? job.last().getNode()
-        : "";
+  /**
+   * The host whose absence would explain or outdate this trouble; empty if there is none. A lost
+   * service should have moved by now. One that was started again doesn't run on a host that is
+   * down.
+   */
+  private String causeOn(JobView job) {
+    boolean isLostTurn =
+        !job.isService() && !job.overdue() && job.last().getState() == JobRun.State.LOST;
+    return isLostTurn || this == SERVICE_RESTARTED ? job.last().getNode() : "";
   }
 }

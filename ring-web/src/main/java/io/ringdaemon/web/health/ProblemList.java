@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -113,13 +112,19 @@ public record ProblemList(List<Part> parts) {
       return this;
     }
     var work = new StateOfWork(now, this);
-    UnaryOperator<Finding> told =
-        it ->
-            it.code() == ProblemCode.HOST_DOWN && it.isWarning() && open.removeAll(it.hosts())
-                ? it.withText(
-                    it.what(), (work.noteOn(it).work() + " " + it.effect()).strip(), it.action())
-                : it;
-    return map((owner, finding) -> told.apply(finding));
+    return map((owner, it) -> {
+      if (it.code() != ProblemCode.HOST_DOWN || !it.isWarning() || !open.removeAll(it.hosts())) {
+        return it;
+      }
+      // The instances of applications have other names than their hosts, whose work this is about.
+      List<String> hosts = it.hosts().stream().filter(host -> !host.isEmpty()).toList();
+      String cause =
+          now.ring(owner).filter(ring -> ring.ring().options().isOfApplications()).isPresent()
+              ? "The daemon on %s is down. ".formatted(Wording.names(hosts))
+              : "";
+      return it.withText(
+          it.what(), (cause + work.noteOn(it).work() + " " + it.effect()).strip(), it.action());
+    });
   }
 
   /** {@code change} gets the name of the part, and a finding. */
