@@ -32,7 +32,6 @@ type LeadOptions struct {
 	StopTime time.Duration
 	// QuickFailover makes the next candidate lead at once when this process dies, if its daemon is on the same host.
 	// The work must then stay in this process: a subprocess would run beside the next leader.
-	// If it is false, the daemon's quick_failover decides, and setting StopTime turns it off.
 	QuickFailover bool
 }
 
@@ -93,9 +92,6 @@ func newCandidacy(election string, function func(context.Context, *Term) error, 
 		WorkOptions{ID: options.ID, Address: options.Address, Port: options.Port, Lease: options.Lease, StopTime: options.StopTime, QuickFailover: options.QuickFailover})
 	if err != nil {
 		return nil, err
-	}
-	if !options.QuickFailover && options.StopTime == 0 { // a stop time suggests work that goes on outside this process
-		w.proof.mode = proofConfigured
 	}
 	w.log, w.lingers, w.rules.election = slog.With("election", election, "id", w.id), lingers, true
 	return w, nil

@@ -42,7 +42,7 @@ func TestALeaderLeavesOnceItsFunctionHasReturned(t *testing.T) {
 		return Lead(ctx, "billing", function, LeadOptions{Options: s.options, ID: "me", Port: 80})
 	})
 	first := next(t, s.renewals)
-	expect(t, first.line, "POST /api/v1/elections/billing/candidates/me?wait=3s&canFallBack=true&proof=configured")
+	expect(t, first.line, "POST /api/v1/elections/billing/candidates/me?wait=3s&canFallBack=true")
 	expect(t, first.body, `{"incarnation":"`+first.sent.Incarnation+`","seen":0,"lease":"15000ms","stopTime":"2000ms","port":80}`)
 	first.elect(7)
 	term := next(t, terms)
@@ -163,7 +163,7 @@ func TestARegistrationStandsWhileItIsActiveAndResignsBeforeItLeaves(t *testing.T
 	_, err := me.Lead(function, LeadOptions{ID: "one"})
 	check(t, err)
 	joining := nextWith(t, `"instance":"me"`, s.renewals)
-	expect(t, []any{joining.line, strings.Contains(joining.body, `"max":0`)}, "[POST /api/v1/elections/cache/candidates/one?wait=3s&canFallBack=true&proof=configured true]")
+	expect(t, []any{joining.line, strings.Contains(joining.body, `"max":0`)}, "[POST /api/v1/elections/cache/candidates/one?wait=3s&canFallBack=true true]")
 
 	s.show(me.Incarnation(), "ACTIVE", "healthy")
 	ready := start(t, me.Ready)

@@ -10,9 +10,8 @@ import (
 )
 
 const (
-	proofAlways     = "always"
-	proofConfigured = "configured" // if the daemon has the option quick_failover
-	proofTimeout    = 500 * time.Millisecond
+	proofAlways  = "always"
+	proofTimeout = 500 * time.Millisecond
 )
 
 var (

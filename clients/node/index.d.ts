@@ -47,7 +47,7 @@ export interface LeadOptions extends Options {
   lease?: Duration;
   /** How long a task may go on after its lease. Default: 2s. */
   stopTime?: Duration;
-  /** Others take over as soon as this process has died. Default: for lead() without a stopTime, the daemon's quick_failover; otherwise false. */
+  /** Others take over as soon as this process has died. The work must then not run in a child process. Default: false. */
   quickFailover?: boolean;
   /** After a refusal, such as for a missing pool, logs it and asks again every second. */
   keepTrying?: boolean;

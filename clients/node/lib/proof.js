@@ -10,7 +10,7 @@ class Proof {
   #key = '';
 
   /**
-   * @param {'always' | 'configured' | undefined} mode
+   * @param {'always' | undefined} mode
    * @param {() => void} onKey the next renewal should go out at once
    */
   constructor(mode, onKey) {

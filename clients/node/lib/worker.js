@@ -17,8 +17,8 @@ const AT_ONCE = 1000;
 
 /** What differs between a candidate and a worker. */
 const KINDS = {
-  lead: { noun: 'election', members: 'candidates', attempts: 1, hasProofByDefault: true },
-  work: { noun: 'pool', members: 'workers', attempts: 3, hasProofByDefault: false },
+  lead: { noun: 'election', members: 'candidates', attempts: 1 },
+  work: { noun: 'pool', members: 'workers', attempts: 3 },
 };
 
 /** @param {string} place a pool or an election, in which this process may already have members */
@@ -53,17 +53,14 @@ class Worker {
    */
   constructor(call, name, task, options) {
     checkCall(call, name, task, options);
-    const { noun, members, attempts, hasProofByDefault } = KINDS[call];
+    const { noun, members, attempts } = KINDS[call];
     const { port, address, max, lease = '15s', stopTime = '2s', quickFailover, id = freeId(`${noun} ${name}`) } = options;
     this.task = task;
     this.options = options;
     this.log = new Log(`${noun} ${name}`, options);
     this.member = `${noun} ${name}/${id}`;
     this.rules = new WorkerRules(randomUUID(), millis(stopTime), attempts);
-    /** A stop time that was set stands for work outside the process, such as a statement in a database. */
-    this.endsWithProcess = quickFailover ?? !options.stopTime;
-    const byDefault = hasProofByDefault && this.endsWithProcess ? 'configured' : undefined;
-    this.proof = new Proof(quickFailover ? 'always' : byDefault, () => {
+    this.proof = new Proof(quickFailover ? 'always' : undefined, () => {
       this.rules.hasNews = true;
       this.#wake();
     });
@@ -219,6 +216,12 @@ class Worker {
     return this.#leave();
   }
 
+  /** A child outlasts the process. A stop time that was set stands for other such work, such as a statement in a database. */
+  #endsWithProcess() {
+    const { quickFailover, stopTime } = this.options;
+    return quickFailover ?? !(stopTime || process.getActiveResourcesInfo().includes('ProcessWrap'));
+  }
+
   /**
    * An exit with an error counts as a crash. If work may outlast the process, the worker only says that it is leaving, and its lease decides.
    * @type {import('./exits').LastRequest}
@@ -227,7 +230,7 @@ class Worker {
     const isIdle = this.#calls.size === 0;
     if (!this.#wasAccepted || (code !== 0 && !this.rules.isLeaving)) return undefined;
     this.rules.leave(now());
-    return this.link.prepareLast(this.rules.request(now()), isIdle || this.endsWithProcess);
+    return this.link.prepareLast(this.rules.request(now()), isIdle || this.#endsWithProcess());
   };
 }
 

@@ -25,12 +25,26 @@ test('a blocked event loop keeps its run, and loses its term', async () => {
   assert.deepEqual([state, unrenewed], ['succeeded', false]);
 });
 
-test('a killed leader is followed before its lease ends', async () => {
-  const leader = daemon.run(`await lead('killed', hold, { lease: '10m' });`);
+test('a killed leader with quickFailover is followed before its lease ends', async () => {
+  const leader = daemon.run(`await lead('killed', hold, { lease: '10m', quickFailover: true });`);
   await leader.says('begun');
   leader.signal('SIGKILL');
   await daemon.run(`await lead('killed', hold);`).says('begun');
 });
+
+for (const [name, end] of [['crashes', `process.kill(process.pid, 'SIGKILL')`], ['exits', 'process.exit(0)']]) {
+  test(`a leader that ${name} while its child runs is followed only after its lease`, async () => {
+    const leader = daemon.run(`
+      import { spawn } from 'node:child_process';
+      await lead('${name}', async () => {
+        spawn('sleep', ['3'], { stdio: 'ignore' });
+        await sleep(1000);
+        ${end};
+      }, { lease: '8s' });`);
+    await leader.ends();
+    assert.equal(await firstCause(`elections/${name}`), 'lease ended');
+  });
+}
 
 for (const [name, setup, result] of [
   ['no-handler', `setInterval(() => {}, 1000);`, 'SIGTERM'],

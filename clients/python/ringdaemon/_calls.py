@@ -12,6 +12,7 @@ from collections.abc import Awaitable, Callable
 from typing import Any
 
 from ._errors import _logger
+from ._executors import _ExecutorCalls
 from ._forks import _Process, _spawn
 from ._loops import _library_loop, _running_loop
 
@@ -57,8 +58,14 @@ class _Call:
         self.cancelled = False
         self.always_begins = False  # otherwise a coroutine that is cancelled while its loop is busy never starts
         self._arguments = arguments
+        self._executor_calls: _ExecutorCalls | None = None
+        self._on_left_running: Callable[[], None] = lambda: None
         self._task: asyncio.Task[tuple[Any, BaseException | None]] | None = None
         self._ending = threading.Lock()  # the first to end the call takes it for good
+
+    def include_executors(self, on_left_running: Callable[[], None] = lambda: None) -> None:
+        """Makes the call last until all that its coroutine has passed to executors has ended. The listener hears if the coroutine ends first."""
+        self._executor_calls, self._on_left_running = _ExecutorCalls(), on_left_running
 
     def start(self, thread_name: str) -> None:
         """Returns at once. Only a plain function gets a thread."""
@@ -141,6 +148,8 @@ class _Call:
 
     async def _await(self, returned: Any) -> tuple[Any, BaseException | None]:
         _current_call.set(self)
+        if self._executor_calls:
+            self._executor_calls.follow()
         self._task = asyncio.current_task()
         self.started = True  # before the check, so that no other thread sees a cancelled call as unstarted while it starts
         if self.cancelled and not self.always_begins:
@@ -166,8 +175,14 @@ class _Call:
             task.cancel()
 
     def _end(self, result: object, error: BaseException | None) -> None:
-        if self._ending.acquire(blocking=False):
+        if not self._ending.acquire(blocking=False):
+            return
+        if not self._executor_calls:
             self.ended.set_result((result, error))
+            return
+        if self._executor_calls.is_busy():
+            self._on_left_running()
+        self._executor_calls.when_idle(lambda: self.ended.set_result((result, error)))
 
 
 def _is_async(function: object) -> bool:

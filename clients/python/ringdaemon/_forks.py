@@ -42,6 +42,14 @@ class _Thread(Protocol):
         """Waits until it has ended."""
 
 
+class _OwnThread(threading.Thread):
+    """A thread of the library."""
+
+
+def _is_own_thread(thread: threading.Thread) -> bool:
+    return isinstance(thread, _OwnThread)
+
+
 def _after_forks(method: Any, *, in_parent: bool = False) -> None:
     """Calls a method in the child, or else in the parent, after each fork, as long as its object lives. The method must not block."""
     hooks = _parent_hooks if in_parent else _child_hooks
@@ -54,7 +62,7 @@ def _spawn(name: str, function: Callable[[], object]) -> _Thread | None:
         _start_after_patch(name, function)
         return None
     if not _uses_gevent():
-        thread = threading.Thread(target=function, name=name, daemon=True)
+        thread = _OwnThread(target=function, name=name, daemon=True)
         thread.start()
         return thread
     gevent = sys.modules["gevent"]

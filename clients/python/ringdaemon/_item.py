@@ -9,6 +9,7 @@ from collections.abc import Callable
 from typing import cast
 
 from ._calls import _Call, _Function
+from ._errors import _logger
 from ._forks import _Process
 from ._loops import _BoolOrAwaitable, _MustAwait, _running_loop
 from ._passwords import _masked
@@ -102,3 +103,11 @@ class _Grant[T: Item]:
         self.call = stop.call = _Call(function, self.item)
         self.stop = stop.send
         self.began = _lease_clock()
+        self._stop_event = stop.event
+        self.call.include_executors(self._on_left_running)
+
+    def _on_left_running(self) -> None:
+        """Makes held() false, because the function in the executor may be waiting for that."""
+        if self.item.held():
+            _logger.warning("The task for %r has ended, but its function in an executor still runs. Nobody takes over before that returns", self.item)
+        self._stop_event.set()

@@ -37,7 +37,7 @@ class Leader(Worker):
         address: str | None = None,
         lease: float = 15.0,
         stop_time: float | None = None,
-        quick_failover: bool | None = None,
+        quick_failover: bool = False,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
@@ -49,7 +49,7 @@ class Leader(Worker):
             return
         _check_name("election", election)
         new_id = _worker_ids(id)
-        stopping = _candidate_stopping(stop_time, quick_failover)
+        stopping = _Stopping(stop_time, quick_failover)
         daemon, fields = _Daemon(url, token, ca_file), _worker_fields(port, address, lease, stopping.time)
         _check_listener("function", function)
         self._participant = _candidate(election, function, new_id, lambda id, _: _HttpPoolLink(daemon, "elections", election, id, fields), stopping, _blocking)
@@ -121,12 +121,6 @@ def _candidate(
     return _Participant(f"election {election}", new_id, new_loop, has_function=function is not None)
 
 
-def _candidate_stopping(stop_time: float | None, quick_failover: bool | None) -> _Stopping:
-    """Fills in a candidate's defaults. A given stop time suggests work that goes on outside this process."""
-    by_default = "configured" if quick_failover is None and stop_time is None else ""
-    return _Stopping(stop_time, "always" if quick_failover else by_default)
-
-
 def lead(
     election: str,
     function: Callable[[Term], object],
@@ -136,7 +130,7 @@ def lead(
     address: str | None = None,
     lease: float = 15.0,
     stop_time: float | None = None,
-    quick_failover: bool | None = None,
+    quick_failover: bool = False,
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
@@ -145,7 +139,7 @@ def lead(
 
     The function works while term.held(); then an async one is cancelled. If it returns earlier or raises, another candidate leads.
     In the main thread, SIGTERM and Ctrl-C make lead() give up the lead and return. The options are those of work().
-    stop_time is 2 s by default. quick_failover is by default as the daemon is configured, but off if stop_time is given.
+    stop_time is 2 s by default. With quick_failover, the next candidate leads at once if this process dies; the work must not run in a subprocess.
 
     It keeps trying while the daemon is away, and raises PoolError if the daemon refuses the candidate.
     """

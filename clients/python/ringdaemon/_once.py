@@ -118,6 +118,7 @@ async def _await_turn(take: Callable[[_Call], bool], function: Callable[[], obje
 def _run_in_epoch(call: _Call, epoch: int) -> None:
     if call.cancelled:
         raise asyncio.CancelledError
+    call.include_executors()
     call.function.context.run(_run_epoch.set, epoch)  # for a coroutine
     before = _run_epoch.set(epoch)
     try:

@@ -10,7 +10,7 @@ from ._forks import _Process
 
 
 class _ProofConnection:
-    """A worker's connection to its daemon's Unix socket. The mode is "always", "configured", or empty for none. One thread uses it.
+    """A worker's connection to its daemon's Unix socket. The mode is "always", or empty for none. One thread uses it.
 
     Once its key is known, it is closed only when no work runs, or after the daemon has closed its side. So it is kept as a bare
     descriptor, which neither the garbage collector nor the interpreter's exit closes. Forks inherit it, and keep it open.

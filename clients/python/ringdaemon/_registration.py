@@ -18,7 +18,7 @@ from ._follower import _Follower
 from ._forks import _Process, _spawn, _Thread
 from ._handover import _Listener
 from ._item import Term
-from ._leader import Leader, _candidate, _candidate_stopping
+from ._leader import Leader, _candidate
 from ._loops import _in_thread, _running_loop
 from ._participant import _Participant
 from ._pool_link import _PoolLink
@@ -29,6 +29,7 @@ from ._route import _Caller, _Route
 from ._sharing import _Shared, _Sharing
 from ._signals import _in_main_thread, _SignalDelay
 from ._worker import _worker_fields
+from ._worker_loop import _Stopping
 
 _JOIN_PATIENCE = 2.0  # seconds for which a process's first question waits for the daemon
 _UNCONFIRMED = _Confirmation("JOINING", "", -math.inf, -math.inf)
@@ -151,7 +152,7 @@ class Registration:
         return _Route(self._caller, key, local, remote, timeout, idempotent).run(to_all=True)
 
     def lead(
-        self, function: Callable[[Term], object] | None = None, *, lease: float = 15.0, stop_time: float | None = None, quick_failover: bool | None = None
+        self, function: Callable[[Term], object] | None = None, *, lease: float = 15.0, stop_time: float | None = None, quick_failover: bool = False
     ) -> Leader:
         """Makes this process a candidate for the leader of its ring, in the background, while it is ACTIVE. See Leader.
 
@@ -159,7 +160,7 @@ class Registration:
         """
         self._check_not_forked()
         _check_listener("function", function)
-        stopping = _candidate_stopping(stop_time, quick_failover)
+        stopping = _Stopping(stop_time, quick_failover)
         fields = _worker_fields(None, None, lease, stopping.time)
         self._take_part()
 

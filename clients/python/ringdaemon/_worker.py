@@ -52,7 +52,7 @@ class Worker:
         _check_function("function", function)
         if max is not None:
             _check_number("max", max, 2**31 - 1)
-        stopping = _Stopping(stop_time, "always" if quick_failover else "")
+        stopping = _Stopping(stop_time, quick_failover)
         fields = {"max": max, **_worker_fields(port, address, lease, stopping.time)}
         daemon, new_pool = _Daemon(url, token, ca_file), _new_pool(items)
 

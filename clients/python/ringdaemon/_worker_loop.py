@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 from ._calls import _Function
 from ._connection import _RequestError
 from ._errors import PoolError, _describe, _logger
+from ._executors import _has_unfollowed_threads
 from ._exits import _exits
 from ._forks import _Process, _spawn, _uses_gevent
 from ._item import Item, _Grant, _lease_clock
@@ -31,7 +32,7 @@ class _Stopping(NamedTuple):
     """How a worker's items move when its work ends."""
 
     given_time: float | None  # the program's stop time
-    proof: str  # the mode of its _ProofConnection
+    quick_failover: bool
 
     @property
     def time(self) -> float:
@@ -55,7 +56,7 @@ class _WorkerLoop:
         self._on_gevent = _uses_gevent()
         self._link = link
         self._stopping = stopping
-        self._proof = _ProofConnection(stopping.proof)
+        self._proof = _ProofConnection("always" if stopping.quick_failover else "")
         self.process = _Process()
         self._changed = threading.Condition()  # the lock of the fields below; notified after each event
         self._rules = _WorkerRules(os.urandom(12).hex(), stopping.time, self._attempts)
@@ -174,7 +175,8 @@ class _WorkerLoop:
             return
         if error:
             self._log_failure(_masked(name), error)
-        lingers = grant.call.loop is not None and grant.call.cancelled and self._stopping.given_time is not None
+        loop = grant.call.loop
+        lingers = loop is not None and grant.call.cancelled and (self._stopping.given_time is not None or _has_unfollowed_threads(loop))
         quick = not error and grant.item.held() and _lease_clock() - grant.began < _QUICK_RETURN
         grant.stop()
         with self._changed:

@@ -1,13 +1,14 @@
 """Async functions, and calls that must not block an event loop."""
 
 import asyncio
+import concurrent.futures
 import inspect
 import os
 import signal
 import threading
 import time
 import warnings
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from unittest import mock
 
 import ringdaemon
@@ -82,6 +83,100 @@ class Tasks(HttpCase):
             until(lambda: any("released" in one.body for one in self.daemon.requests))
             self.assertGreaterEqual(time.monotonic() - began, 0.7)
         warning.assert_not_called()
+
+    def released(self) -> bool:
+        return any("released" in one.body for one in self.daemon.requests)
+
+    def assert_item_outlasts_step(self, run: Callable[[Callable[[], None]], Awaitable[object]], stop_time: float | None) -> None:
+        """The step goes on for three more requests after its item was recalled."""
+        self.daemon.requests.clear()
+        self.daemon.hold, self.daemon.more = {"door": 7}, {}
+        begun, items, released_in_step = threading.Event(), list[Item](), list[bool]()
+
+        def step() -> None:
+            begun.set()
+            until(lambda: not items[0].held())
+            before = len(self.daemon.requests)
+            until(lambda: len(self.daemon.requests) > before + 2)
+            released_in_step.append(self.released())
+
+        async def task(item: Item) -> None:
+            items.append(item)
+            await run(step)
+
+        with mock.patch("ringdaemon._errors._logger.warning"), Worker("cameras", task, stop_time=stop_time):
+            until(begun.is_set)
+            self.daemon.hold, self.daemon.more = {}, {"release": {"door": 7}}
+            until(lambda: released_in_step and self.released())
+        self.assertEqual(released_in_step, [False])
+
+    def test_an_item_is_kept_until_the_calls_in_executors_have_ended_even_beyond_the_stop_time(self) -> None:
+        async def in_group(step: Callable[[], None]) -> None:
+            async with asyncio.TaskGroup() as group:
+                group.create_task(asyncio.to_thread(step))
+
+        with concurrent.futures.ThreadPoolExecutor() as own:
+            self.assert_item_outlasts_step(asyncio.to_thread, 0)
+            self.assert_item_outlasts_step(in_group, 0)
+            self.assert_item_outlasts_step(lambda step: asyncio.get_running_loop().run_in_executor(own, step), 0)
+
+    def test_an_item_is_kept_for_the_default_stop_time_if_the_process_has_other_threads(self) -> None:
+        with concurrent.futures.ThreadPoolExecutor() as own, mock.patch("ringdaemon._worker_loop._Stopping.time", 5):
+            self.assert_item_outlasts_step(lambda step: asyncio.wrap_future(own.submit(step)), None)
+
+    def test_without_other_threads_an_item_is_released_at_once(self) -> None:
+        async def task(item: Item) -> None:
+            await asyncio.to_thread(int)
+            await self.poll(item)
+
+        earlier, everything = set(threading.enumerate()) - {threading.main_thread()}, threading.enumerate
+
+        def without_the_tests_threads() -> list[threading.Thread]:
+            return [one for one in everything() if one not in earlier and "process_request" not in one.name]
+
+        with mock.patch("threading.enumerate", without_the_tests_threads), mock.patch("ringdaemon._worker_loop._Stopping.time", 600), Worker("cameras", task):
+            until(lambda: self.loops)
+            self.daemon.hold, self.daemon.more = {}, {"release": {"door": 7}}
+            until(self.released)
+
+    def test_a_task_that_ends_before_its_thread_tells_it_to_stop_and_drops_a_cancelled_call(self) -> None:
+        queued, held = mock.Mock(), list[bool]()
+
+        async def task(item: Item) -> None:
+            loop = asyncio.get_running_loop()
+            loop.set_default_executor(concurrent.futures.ThreadPoolExecutor(1))
+            loop.run_in_executor(None, lambda: held.append(item.wait(2 * PATIENCE)))
+            loop.run_in_executor(None, queued).cancel()
+
+        async def main() -> None:
+            async with FakePool(task) as pool:
+                pool.grant("door")
+                await pool.wait_async("door", PATIENCE)
+                self.assertEqual((held, queued.call_count), ([False], 0))
+
+        with self.assertLogs("ringdaemon", "WARNING") as logs:
+            asyncio.run(main())
+        self.assertIn("Nobody takes over before that returns", logs.output[-1])
+
+    def test_a_cancelled_run_lasts_until_its_thread_has_ended(self) -> None:
+        begun, finish = threading.Event(), threading.Event()
+
+        def step() -> None:
+            begun.set()
+            finish.wait(PATIENCE)
+
+        async def main() -> None:
+            task = asyncio.create_task(ringdaemon.once("report", lambda: asyncio.to_thread(step), 60))
+            await soon(begun.is_set)
+            task.cancel()
+            before = len(self.daemon.requests)
+            await soon(lambda: len(self.daemon.requests) > before)
+            self.assertIn("/renew", self.daemon.requests[before].path)
+            finish.set()
+            await asyncio.wait([task])
+            self.assertIn("stopped=true", self.daemon.requests[-1].path)
+
+        asyncio.run(main())
 
     def test_to_thread_outlasts_cancellations_and_loses_no_error(self) -> None:
         finish = threading.Event()

@@ -97,12 +97,12 @@ class Proof(HttpCase):
         until(lambda: "proof" not in self.daemon.requests[-1].path)
         self.assertEqual(select.select([self.listener], [], [], 0)[0], [])
 
-    def test_only_a_candidate_without_a_stop_time_asks_by_default(self) -> None:
+    def test_a_candidate_gets_it_only_if_it_asks(self) -> None:
         self.daemon.hold, self.daemon.more = {}, {}
         cases: list[tuple[dict[str, Any], str]] = [
-            ({}, "configured"),
+            ({}, ""),
             ({"quick_failover": False}, ""),
-            ({"stop_time": 2}, ""),
+            ({"quick_failover": True}, "always"),
             ({"stop_time": 2, "quick_failover": True}, "always"),
         ]
         for number, (options, mode) in enumerate(cases):

@@ -178,6 +178,14 @@ class _Thread(Protocol):
         """Waits until it has ended."""
 
 
+class _OwnThread(threading.Thread):
+    """A thread of the library."""
+
+
+def _is_own_thread(thread: threading.Thread) -> bool:
+    return isinstance(thread, _OwnThread)
+
+
 def _after_forks(method: Any, *, in_parent: bool = False) -> None:
     """Calls a method in the child, or else in the parent, after each fork, as long as its object lives. The method must not block."""
     hooks = _parent_hooks if in_parent else _child_hooks
@@ -190,7 +198,7 @@ def _spawn(name: str, function: Callable[[], object]) -> _Thread | None:
         _start_after_patch(name, function)
         return None
     if not _uses_gevent():
-        thread = threading.Thread(target=function, name=name, daemon=True)
+        thread = _OwnThread(target=function, name=name, daemon=True)
         thread.start()
         return thread
     gevent = sys.modules["gevent"]
@@ -306,6 +314,96 @@ def _in_child() -> None:
 
 if hasattr(os, "register_at_fork"):  # Windows has no fork
     os.register_at_fork(before=_mark_fork, after_in_parent=_in_parent, after_in_child=_in_child)
+
+
+# ---- Follows what a coroutine passes to executors, because cancelling the coroutine doesn't stop a function that runs there.
+
+_DEFAULT_EXECUTOR_PREFIX = "asyncio_"  # of the names of its threads
+
+
+class _ExecutorCalls:
+    """The unfinished calls in executors that one coroutine and its tasks have made. Any thread may use it."""
+
+    def __init__(self) -> None:
+        self._lock = threading.RLock()
+        self._unfinished: set[concurrent.futures.Future[Any]] = set()
+        self._on_idle: Callable[[], None] | None = None
+        self._over = False  # on_idle has been called, so later calls don't count
+
+    def follow(self) -> None:
+        """From now on, notes the calls of the current task and of the tasks that it creates."""
+        _executor_calls.set(self)
+        loop: Any = asyncio.get_running_loop()
+        if not isinstance(loop.run_in_executor, _RunInExecutor):
+            with contextlib.suppress(AttributeError):  # a loop from a C extension may refuse
+                loop.run_in_executor = _RunInExecutor(loop)
+
+    def add(self, call: concurrent.futures.Future[Any]) -> None:
+        with self._lock:
+            if self._over:
+                return
+            self._unfinished.add(call)
+        call.add_done_callback(self._remove)
+
+    def is_busy(self) -> bool:
+        return bool(self._unfinished)
+
+    def when_idle(self, on_idle: Callable[[], None]) -> None:
+        """Calls the function once, as soon as no call is unfinished. That may be at once, or in an executor's thread."""
+        self._on_idle = on_idle
+        self._remove(None)
+
+    def _remove(self, call: concurrent.futures.Future[Any] | None) -> None:
+        with self._lock:
+            if call:
+                self._unfinished.discard(call)
+            if self._unfinished or self._over or not self._on_idle:
+                return
+            self._over, on_idle, self._on_idle = True, self._on_idle, None
+        on_idle()
+
+
+class _RunInExecutor:
+    """Replaces a loop's run_in_executor, which asyncio.to_thread uses too. asyncio offers no other way to learn when such a call ends."""
+
+    def __init__(self, loop: asyncio.AbstractEventLoop):
+        self._loop = loop
+        self._original = loop.run_in_executor
+
+    def __call__(self, executor: concurrent.futures.Executor | None, func: Callable[..., Any], *args: object) -> asyncio.Future[Any]:
+        calls = _executor_calls.get(None)
+        if calls is None or func in (socket.getaddrinfo, socket.getnameinfo):  # a lookup is no work, and can hang for long
+            return self._original(executor, func, *args)
+        if executor is not None:
+            submitted = executor.submit(func, *args)
+            calls.add(submitted)
+            return asyncio.wrap_future(submitted, loop=self._loop)
+        ended: concurrent.futures.Future[None] = concurrent.futures.Future()
+
+        def run() -> object:
+            if not ended.set_running_or_notify_cancel():
+                return None
+            try:
+                return func(*args)
+            finally:
+                ended.set_result(None)
+
+        result = self._original(None, run)
+        calls.add(ended)
+        result.add_done_callback(lambda _: ended.cancel())  # has an effect only if the function hasn't begun
+        return result
+
+
+def _has_unfollowed_threads(loop: asyncio.AbstractEventLoop) -> bool:
+    """Whether a coroutine of this loop may have given work to a thread without run_in_executor, as AnyIO does."""
+    follows = isinstance(loop.run_in_executor, _RunInExecutor)
+    return not all(
+        thread is threading.main_thread() or _is_own_thread(thread) or (follows and thread.name.startswith(_DEFAULT_EXECUTOR_PREFIX))
+        for thread in threading.enumerate()
+    )
+
+
+_executor_calls: contextvars.ContextVar[_ExecutorCalls] = contextvars.ContextVar("ringdaemon_executor_calls")
 
 
 # ---- Event loops: the caller's, the library's own, and waiting without blocking one.
@@ -454,8 +552,14 @@ class _Call:
         self.cancelled = False
         self.always_begins = False  # otherwise a coroutine that is cancelled while its loop is busy never starts
         self._arguments = arguments
+        self._executor_calls: _ExecutorCalls | None = None
+        self._on_left_running: Callable[[], None] = lambda: None
         self._task: asyncio.Task[tuple[Any, BaseException | None]] | None = None
         self._ending = threading.Lock()  # the first to end the call takes it for good
+
+    def include_executors(self, on_left_running: Callable[[], None] = lambda: None) -> None:
+        """Makes the call last until all that its coroutine has passed to executors has ended. The listener hears if the coroutine ends first."""
+        self._executor_calls, self._on_left_running = _ExecutorCalls(), on_left_running
 
     def start(self, thread_name: str) -> None:
         """Returns at once. Only a plain function gets a thread."""
@@ -538,6 +642,8 @@ class _Call:
 
     async def _await(self, returned: Any) -> tuple[Any, BaseException | None]:
         _current_call.set(self)
+        if self._executor_calls:
+            self._executor_calls.follow()
         self._task = asyncio.current_task()
         self.started = True  # before the check, so that no other thread sees a cancelled call as unstarted while it starts
         if self.cancelled and not self.always_begins:
@@ -563,8 +669,14 @@ class _Call:
             task.cancel()
 
     def _end(self, result: object, error: BaseException | None) -> None:
-        if self._ending.acquire(blocking=False):
+        if not self._ending.acquire(blocking=False):
+            return
+        if not self._executor_calls:
             self.ended.set_result((result, error))
+            return
+        if self._executor_calls.is_busy():
+            self._on_left_running()
+        self._executor_calls.when_idle(lambda: self.ended.set_result((result, error)))
 
 
 def _is_async(function: object) -> bool:
@@ -1367,6 +1479,14 @@ class _Grant[T: Item]:
         self.call = stop.call = _Call(function, self.item)
         self.stop = stop.send
         self.began = _lease_clock()
+        self._stop_event = stop.event
+        self.call.include_executors(self._on_left_running)
+
+    def _on_left_running(self) -> None:
+        """Makes held() false, because the function in the executor may be waiting for that."""
+        if self.item.held():
+            _logger.warning("The task for %r has ended, but its function in an executor still runs. Nobody takes over before that returns", self.item)
+        self._stop_event.set()
 
 
 # ---- The rule for which daemon a worker asks, without sockets or a clock.
@@ -1438,7 +1558,7 @@ class _DaemonChoice:
 # ---- Lets the daemon notice that this process has ended, so that its work moves at once (docs/pool-protocol.md).
 
 class _ProofConnection:
-    """A worker's connection to its daemon's Unix socket. The mode is "always", "configured", or empty for none. One thread uses it.
+    """A worker's connection to its daemon's Unix socket. The mode is "always", or empty for none. One thread uses it.
 
     Once its key is known, it is closed only when no work runs, or after the daemon has closed its side. So it is kept as a bare
     descriptor, which neither the garbage collector nor the interpreter's exit closes. Forks inherit it, and keep it open.
@@ -2037,6 +2157,7 @@ async def _await_turn(take: Callable[[_Call], bool], function: Callable[[], obje
 def _run_in_epoch(call: _Call, epoch: int) -> None:
     if call.cancelled:
         raise asyncio.CancelledError
+    call.include_executors()
     call.function.context.run(_run_epoch.set, epoch)  # for a coroutine
     before = _run_epoch.set(epoch)
     try:
@@ -3636,7 +3757,7 @@ class _Stopping(NamedTuple):
     """How a worker's items move when its work ends."""
 
     given_time: float | None  # the program's stop time
-    proof: str  # the mode of its _ProofConnection
+    quick_failover: bool
 
     @property
     def time(self) -> float:
@@ -3660,7 +3781,7 @@ class _WorkerLoop:
         self._on_gevent = _uses_gevent()
         self._link = link
         self._stopping = stopping
-        self._proof = _ProofConnection(stopping.proof)
+        self._proof = _ProofConnection("always" if stopping.quick_failover else "")
         self.process = _Process()
         self._changed = threading.Condition()  # the lock of the fields below; notified after each event
         self._rules = _WorkerRules(os.urandom(12).hex(), stopping.time, self._attempts)
@@ -3779,7 +3900,8 @@ class _WorkerLoop:
             return
         if error:
             self._log_failure(_masked(name), error)
-        lingers = grant.call.loop is not None and grant.call.cancelled and self._stopping.given_time is not None
+        loop = grant.call.loop
+        lingers = loop is not None and grant.call.cancelled and (self._stopping.given_time is not None or _has_unfollowed_threads(loop))
         quick = not error and grant.item.held() and _lease_clock() - grant.began < _QUICK_RETURN
         grant.stop()
         with self._changed:
@@ -4108,7 +4230,7 @@ class Worker:
         _check_function("function", function)
         if max is not None:
             _check_number("max", max, 2**31 - 1)
-        stopping = _Stopping(stop_time, "always" if quick_failover else "")
+        stopping = _Stopping(stop_time, quick_failover)
         fields = {"max": max, **_worker_fields(port, address, lease, stopping.time)}
         daemon, new_pool = _Daemon(url, token, ca_file), _new_pool(items)
 
@@ -4283,7 +4405,7 @@ class Leader(Worker):
         address: str | None = None,
         lease: float = 15.0,
         stop_time: float | None = None,
-        quick_failover: bool | None = None,
+        quick_failover: bool = False,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
@@ -4295,7 +4417,7 @@ class Leader(Worker):
             return
         _check_name("election", election)
         new_id = _worker_ids(id)
-        stopping = _candidate_stopping(stop_time, quick_failover)
+        stopping = _Stopping(stop_time, quick_failover)
         daemon, fields = _Daemon(url, token, ca_file), _worker_fields(port, address, lease, stopping.time)
         _check_listener("function", function)
         self._participant = _candidate(election, function, new_id, lambda id, _: _HttpPoolLink(daemon, "elections", election, id, fields), stopping, _blocking)
@@ -4367,12 +4489,6 @@ def _candidate(
     return _Participant(f"election {election}", new_id, new_loop, has_function=function is not None)
 
 
-def _candidate_stopping(stop_time: float | None, quick_failover: bool | None) -> _Stopping:
-    """Fills in a candidate's defaults. A given stop time suggests work that goes on outside this process."""
-    by_default = "configured" if quick_failover is None and stop_time is None else ""
-    return _Stopping(stop_time, "always" if quick_failover else by_default)
-
-
 def lead(
     election: str,
     function: Callable[[Term], object],
@@ -4382,7 +4498,7 @@ def lead(
     address: str | None = None,
     lease: float = 15.0,
     stop_time: float | None = None,
-    quick_failover: bool | None = None,
+    quick_failover: bool = False,
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
@@ -4391,7 +4507,7 @@ def lead(
 
     The function works while term.held(); then an async one is cancelled. If it returns earlier or raises, another candidate leads.
     In the main thread, SIGTERM and Ctrl-C make lead() give up the lead and return. The options are those of work().
-    stop_time is 2 s by default. quick_failover is by default as the daemon is configured, but off if stop_time is given.
+    stop_time is 2 s by default. With quick_failover, the next candidate leads at once if this process dies; the work must not run in a subprocess.
 
     It keeps trying while the daemon is away, and raises PoolError if the daemon refuses the candidate.
     """
@@ -4798,7 +4914,7 @@ class Registration:
         return _Route(self._caller, key, local, remote, timeout, idempotent).run(to_all=True)
 
     def lead(
-        self, function: Callable[[Term], object] | None = None, *, lease: float = 15.0, stop_time: float | None = None, quick_failover: bool | None = None
+        self, function: Callable[[Term], object] | None = None, *, lease: float = 15.0, stop_time: float | None = None, quick_failover: bool = False
     ) -> Leader:
         """Makes this process a candidate for the leader of its ring, in the background, while it is ACTIVE. See Leader.
 
@@ -4806,7 +4922,7 @@ class Registration:
         """
         self._check_not_forked()
         _check_listener("function", function)
-        stopping = _candidate_stopping(stop_time, quick_failover)
+        stopping = _Stopping(stop_time, quick_failover)
         fields = _worker_fields(None, None, lease, stopping.time)
         self._take_part()
 

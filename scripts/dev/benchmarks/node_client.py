@@ -34,7 +34,7 @@ CANDIDATE = """
 require('./clients/node').lead('billing', term => {
   require('node:fs').appendFileSync(process.argv[1], `${process.pid} ${Date.now() / 1000}\\n`);
   return term.wait();
-});
+}, { quickFailover: true });
 """
 
 

@@ -37,7 +37,7 @@ def task(term):
     with open(sys.argv[1], "a") as events:
         print(os.getpid(), time.time(), file=events)
     term.wait(3600)
-ringdaemon.lead("billing", task)
+ringdaemon.lead("billing", task, quick_failover=True)
 """
 POLLER = """
 import ringdaemon

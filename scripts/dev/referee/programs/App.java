@@ -32,14 +32,16 @@ final class App {
     schedule.setDaemon(true);
     schedule.start();
     try (Candidate billing =
-            Candidate.of("billing").start(term -> task("billing", term::held, term.epoch(), 0));
+            Candidate.of("billing")
+                .quickFailover(true)
+                .start(term -> task("billing", term::held, term.epoch(), 0));
         Worker cameras =
             Worker.of("cameras")
                 .quickFailover(true)
                 .start(item -> task(item.name(), item::held, item.epoch(), 0));
         Registration me = Registration.builder("web").id(HOST + "-java").register()) {
       me.ready();
-      me.lead(term -> task("web", term::held, term.epoch(), 0));
+      me.lead(term -> task("web", term::held, term.epoch(), 0), /* quickFailover= */ true);
       while (!stopped.await(500, TimeUnit.MILLISECONDS)) {
         if (me.isMine("user-17")) {
           note("serve", "user-17", 0, 0);

@@ -48,7 +48,7 @@ async function schedule() {
 }
 
 void schedule();
-void lead('billing', term => task('billing', term), { keepTrying: true });
+void lead('billing', term => task('billing', term), { keepTrying: true, quickFailover: true });
 void work('cameras', item => task(item.name, item), { keepTrying: true, quickFailover: true });
 const me = await register('web', { id: `${HOST}-node` });
 setInterval(() => me.isMine('user-17') && note('serve', 'user-17'), 500);

@@ -72,12 +72,12 @@ def main() -> None:
     signal.signal(signal.SIGTERM, lambda *_: stopped.set())
     threading.Thread(target=schedule, daemon=True).start()
     with (
-        ringdaemon.Leader("billing", lambda term: task("billing", term.held, term.epoch)),
+        ringdaemon.Leader("billing", lambda term: task("billing", term.held, term.epoch), quick_failover=True),
         ringdaemon.Worker("cameras", lambda item: task(item.name, item.held, item.epoch), quick_failover=True),
         ringdaemon.register("web", id=f"{HOST}-python") as me,
     ):
         me.ready()
-        me.lead(lambda term: task("web", term.held, term.epoch))
+        me.lead(lambda term: task("web", term.held, term.epoch), quick_failover=True)
         while not stopped.wait(0.5):
             if me.is_mine("user-17"):
                 note("serve", "user-17")

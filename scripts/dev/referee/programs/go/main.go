@@ -96,13 +96,13 @@ func application(ctx context.Context) {
 	go schedule()
 	record := func(_ context.Context, item *ringdaemon.Item) error { return task(item.Name, item.Held, item.Epoch, 0) }
 	ended := make(chan error)
-	go func() { ended <- ringdaemon.Lead(ctx, "billing", leading("billing"), ringdaemon.LeadOptions{}) }()
+	go func() { ended <- ringdaemon.Lead(ctx, "billing", leading("billing"), ringdaemon.LeadOptions{QuickFailover: true}) }()
 	go func() {
 		ended <- ringdaemon.Work(ctx, "cameras", record, ringdaemon.WorkOptions{QuickFailover: true})
 	}()
 	me := must(ringdaemon.Register(ctx, "web", ringdaemon.RegisterOptions{ID: host + "-go"}))
 	must(0, me.Ready(ctx))
-	must(me.Lead(leading("web"), ringdaemon.LeadOptions{}))
+	must(me.Lead(leading("web"), ringdaemon.LeadOptions{QuickFailover: true}))
 	for running := 2; running > 0; {
 		select {
 		case err := <-ended:

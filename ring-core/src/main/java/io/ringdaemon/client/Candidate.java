@@ -155,7 +155,7 @@ public final class Candidate implements AutoCloseable {
     /**
      * Whether the next candidate leads at once when this process dies, if its daemon is on the same
      * host. The work must then stay in this process: a subprocess would run beside the next leader.
-     * Default: the daemon's {@code quick_failover}, but false with a {@link #stopTime}.
+     * Default: false.
      */
     public Builder quickFailover(boolean on) {
       options.quickFailover(on);

@@ -23,14 +23,6 @@ import org.jspecify.annotations.Nullable;
  * does. <b>Threading:</b> any thread.
  */
 final class ProofConnection {
-  /** Whether a worker asks for quick failover. */
-  enum Mode {
-    OFF,
-    /** If the daemon has the option {@code quick_failover}. */
-    CONFIGURED,
-    ALWAYS
-  }
-
   private static final Pattern PATH = Pattern.compile("/(.*/)?ring-daemon-[\\w-]+\\.sock");
   private static final Pattern KEY = Pattern.compile("[0-9a-f]{32}");
   private static final long KEY_TIMEOUT_MILLIS = 500;
@@ -38,28 +30,25 @@ final class ProofConnection {
   /** Keeps the channels from the garbage collector, because a task can outlive its worker. */
   private static final Set<SocketChannel> OPEN = ConcurrentHashMap.newKeySet();
 
-  private final Mode mode;
+  private final boolean wanted; // the worker asks for quick failover
   private @Nullable SocketChannel channel; // guarded by this
   private boolean closed; // guarded by this
   private volatile String key = ""; // of the channel
 
-  ProofConnection(Mode mode) {
-    this.mode = mode;
+  ProofConnection(boolean wanted) {
+    this.wanted = wanted;
   }
 
   /** What to add to the query of a renewal. */
   String query() {
     String known = key;
-    return mode == Mode.OFF
-        ? ""
-        : (mode == Mode.ALWAYS ? "&proof=always" : "&proof=configured")
-            + (known.isEmpty() ? "" : "&proofKey=" + known);
+    return wanted ? "&proof=always" + (known.isEmpty() ? "" : "&proofKey=" + known) : "";
   }
 
   /** An answer has named this socket. If it can't be used, the lease decides. */
   synchronized void onOffer(String path) {
     // The offer may be an old one, or come from another daemon, so an open channel stays.
-    if (mode == Mode.OFF || closed || !PATH.matcher(path).matches() || isOpenAtDaemon()) {
+    if (!wanted || closed || !PATH.matcher(path).matches() || isOpenAtDaemon()) {
       return;
     }
     discard();

@@ -260,7 +260,16 @@ public class Registration implements AutoCloseable {
     return stand(options -> options.start(task));
   }
 
-  /** The same without a task: see {@link Candidate.Builder#start()}. */
+  /**
+   * Like {@link #lead(LeaderTask)}.
+   *
+   * @param quickFailover see {@link Candidate.Builder#quickFailover}
+   */
+  public Candidate lead(LeaderTask task, boolean quickFailover) throws IOException {
+    return stand(options -> options.quickFailover(quickFailover).start(task));
+  }
+
+  /** A candidate of the ring without a task: see {@link Candidate.Builder#start()}. */
   public Candidate lead() throws IOException {
     return stand(Candidate.Builder::start);
   }

@@ -153,8 +153,7 @@ public final class Worker implements AutoCloseable {
     private Optional<List<?>> items = Optional.empty();
     private Connector connector;
     private Duration stopTime = Duration.ofSeconds(2);
-    private Optional<Boolean> quickFailover = Optional.empty();
-    private boolean hasStopTime;
+    private boolean quickFailover;
     private BiConsumer<Level, String> log = LOG::log;
 
     private interface Connector {
@@ -225,7 +224,6 @@ public final class Worker implements AutoCloseable {
      */
     public Builder stopTime(Duration length) {
       stopTime = length;
-      hasStopTime = true;
       return this;
     }
 
@@ -235,16 +233,8 @@ public final class Worker implements AutoCloseable {
      * false.
      */
     public Builder quickFailover(boolean on) {
-      quickFailover = Optional.of(on);
+      quickFailover = on;
       return this;
-    }
-
-    /** A stop time suggests work that goes on outside this process. */
-    private ProofConnection.Mode proof() {
-      boolean byDefault = kind == PoolRoutes.Kind.ELECTION && !hasStopTime;
-      return quickFailover
-          .map(on -> on ? ProofConnection.Mode.ALWAYS : ProofConnection.Mode.OFF)
-          .orElse(byDefault ? ProofConnection.Mode.CONFIGURED : ProofConnection.Mode.OFF);
     }
 
     /** The URL of the daemon. */
@@ -321,7 +311,7 @@ public final class Worker implements AutoCloseable {
       Worker worker =
           new Worker(
               new WorkerLoop(
-                  new WorkerLoop.Settings(name, stopTime, all, items, eligible, stop, proof()),
+                  new WorkerLoop.Settings(name, stopTime, all, items, eligible, stop, quickFailover),
                   routes,
                   task,
                   log));

@@ -1,5 +1,6 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.client.internal.TaskInterrupt;
 import io.ringdaemon.client.DaemonChoice.Target;
 import io.ringdaemon.client.PoolRoutes.Kind;
 import io.ringdaemon.client.WorkerSession.Action;
@@ -55,7 +56,7 @@ final class WorkerLoop {
       Optional<List<?>> items,
       Eligibility eligibility,
       Stop stop,
-      ProofConnection.Mode proof) {}
+      boolean quickFailover) {}
 
   /** Whether a worker takes items at the moment. Through a fallback, both must be true. */
   record Eligibility(BooleanSupplier always, BooleanSupplier throughFallback) {
@@ -75,7 +76,7 @@ final class WorkerLoop {
   }
 
   /** A call of the task that hasn't returned. */
-  private record Call(Item item, Thread thread) {}
+  private record Call(Item item, Thread thread, TaskInterrupt interrupt) {}
 
   private final Settings settings;
   private final PoolRoutes routes;
@@ -106,7 +107,7 @@ final class WorkerLoop {
     this.settings = settings;
     this.routes = routes;
     this.task = task;
-    this.proof = new ProofConnection(settings.proof);
+    this.proof = new ProofConnection(settings.quickFailover);
     this.log = (level, text) -> log.accept(level, Passwords.masked(text));
     byte[] random = new byte[12];
     new SecureRandom().nextBytes(random);
@@ -259,7 +260,7 @@ final class WorkerLoop {
   private void stop(Call call) {
     call.item.stop();
     if (settings.stop == Stop.AT_ONCE) {
-      call.thread.interrupt();
+      call.interrupt.send(call.thread);
     }
   }
 
@@ -275,15 +276,17 @@ final class WorkerLoop {
 
   /** Each call has a thread of its own, so that a late interrupt can't hit another call. */
   private void start(Item item) {
+    TaskInterrupt interrupt = new TaskInterrupt();
     Thread thread =
         daemonThread(
             () -> {
-              String failure = failureOf(item);
+              String failure = failureOf(item, interrupt);
               item.stop();
+              interrupt.awaitLeftWork(settings.stopTime);
               events.add(() -> onReturned(item.name(), failure));
             },
             "ring-worker-item");
-    running.put(item.name(), new Call(item, thread));
+    running.put(item.name(), new Call(item, thread, interrupt));
     thread.start();
   }
 
@@ -299,11 +302,12 @@ final class WorkerLoop {
   }
 
   /** Runs the task. Empty if it succeeds. */
-  private String failureOf(Item item) {
+  private String failureOf(Item item, TaskInterrupt interrupt) {
     try {
       task.run(item);
       return "";
     } catch (Throwable failure) { // an Error too, or the item would be held without any work
+      interrupt.onFailure(failure);
       if (item.wasStoppedBy(failure)) {
         return "";
       }

@@ -1,5 +1,8 @@
 package io.ringdaemon.client;
 
+import org.junit.jupiter.api.Tag;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -59,6 +62,26 @@ class FakeLeadersTest {
     try (FakeElection election = new FakeElection(broken)) {
       election.elect();
       assertThatThrownBy(election::depose).hasRootCauseMessage("broken");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aTaskThatIsInterruptedWhileItWaitsForAnotherThreadKeepsItsTermForTheStopTime()
+      throws Exception {
+    var step = new CompletableFuture<Void>();
+    try (FakeRing ring = new FakeRing()) {
+      Registration me = ring.registration("a").register();
+      me.ready();
+      Candidate candidate =
+          me.lead(term -> {
+            events.add("starts");
+            step.get();
+          });
+      assertThat(next()).isEqualTo("starts");
+      long began = System.nanoTime();
+      candidate.close();
+      assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofMillis(1900));
     }
   }
 

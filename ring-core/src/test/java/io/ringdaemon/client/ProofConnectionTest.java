@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Who asks for quick failover, and when the connection for it ends. */
 @Timeout(60)
 class ProofConnectionTest {
-  private final ProofConnection proof = new ProofConnection(ProofConnection.Mode.ALWAYS);
+  private final ProofConnection proof = new ProofConnection(true);
 
   /** Returns the daemon's end. On a slow machine the client may give up, and is asked again. */
   private SocketChannel connect(ServerSocketChannel daemon, Path path, String key)
@@ -80,10 +80,10 @@ class ProofConnectionTest {
   }
 
   @Test
-  void onlyACandidateWithoutAStopTimeAsksByDefault() throws IOException {
-    assertThat(queryOf(it -> it)).isEqualTo("&proof=configured");
+  void nobodyAsksByDefault() throws IOException {
+    assertThat(queryOf(it -> it)).isEmpty();
     assertThat(queryOf(it -> it.quickFailover(false))).isEmpty();
-    assertThat(queryOf(it -> it.stopTime(Duration.ZERO))).isEmpty();
+    assertThat(queryOf(it -> it.quickFailover(true))).isEqualTo("&proof=always");
     assertThat(queryOf(it -> it.stopTime(Duration.ZERO).quickFailover(true)))
         .isEqualTo("&proof=always");
     var query = new CompletableFuture<String>();

@@ -156,7 +156,7 @@ class WorkerTest {
                 full.formatted(4, "", "yard"))
             .iterator();
     List<String> queries = new ArrayList<>();
-    var proof = new ProofConnection(ProofConnection.Mode.OFF);
+    var proof = new ProofConnection(false);
     DaemonChoice.Target own = new DaemonChoice().next(false, 0);
     PoolRoutes[] routes = new PoolRoutes[1];
     routes[0] =

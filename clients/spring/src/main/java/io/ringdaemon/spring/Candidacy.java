@@ -39,6 +39,7 @@ final class Candidacy implements DisposableBean {
   private static final Duration STEP_TIME = Duration.ofSeconds(1);
 
   private final ApplicationContext context;
+  private final boolean quickFailover;
 
   /** The registration, from joining until it becomes a candidate or leaves. */
   private final AtomicReference<@Nullable Registration> waiting = new AtomicReference<>();
@@ -50,8 +51,9 @@ final class Candidacy implements DisposableBean {
   private volatile boolean candidate;
   private volatile Optional<TermWork> latest = Optional.empty();
 
-  Candidacy(ApplicationContext context) {
+  Candidacy(ApplicationContext context, boolean quickFailover) {
     this.context = context;
+    this.quickFailover = quickFailover;
   }
 
   /** A lazy bean can ask for this after the application has joined. */
@@ -132,7 +134,7 @@ final class Candidacy implements DisposableBean {
       return;
     }
     try {
-      registration.lead(this::lead);
+      registration.lead(this::lead, quickFailover);
       candidate = true;
     } catch (IOException | IllegalStateException e) {
       throw new SetupException(

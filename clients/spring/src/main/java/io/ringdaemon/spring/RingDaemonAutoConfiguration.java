@@ -93,8 +93,8 @@ public final class RingDaemonAutoConfiguration {
   }
 
   @Bean
-  Candidacy ringDaemonCandidacy(ApplicationContext context) {
-    return new Candidacy(context);
+  Candidacy ringDaemonCandidacy(ApplicationContext context, RingDaemonProperties properties) {
+    return new Candidacy(context, properties.quickFailover());
   }
 
   @Bean

@@ -30,6 +30,8 @@ import org.springframework.boot.convert.DurationUnit;
  * @param ttl How long this instance keeps its keys if it hangs, from 1s to 10m.
  * @param handoverTimeout How long the start and the stop wait for the HandoverListener.
  * @param leaveDelay How long the port stays open after leaving, so that other hosts hear of it.
+ * @param quickFailover Whether the next instance leads at once when this process dies. The leader's
+ *     work must then not run in a subprocess.
  * @param url URL of this host's daemon.
  * @param token Token of an account with the role worker.
  * @param caFile PEM file with the certificates to trust.
@@ -50,6 +52,7 @@ public record RingDaemonProperties(
     @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration ttl,
     @DurationUnit(ChronoUnit.SECONDS) @DefaultValue("60s") Duration handoverTimeout,
     @DurationUnit(ChronoUnit.SECONDS) @DefaultValue("1s") Duration leaveDelay,
+    @DefaultValue("false") boolean quickFailover,
     @Nullable String url,
     @Nullable String token,
     @Nullable Path caFile) {

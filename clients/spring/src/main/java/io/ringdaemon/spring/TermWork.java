@@ -1,12 +1,13 @@
 package io.ringdaemon.spring;
 
+import io.ringdaemon.client.internal.TaskInterrupt;
 import io.ringdaemon.client.LeaderTask;
 import io.ringdaemon.client.Term;
 import io.ringdaemon.text.Failures;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,17 +69,21 @@ final class TermWork {
    * @return the first failure of a part
    */
   Optional<String> run(Map<String, LeaderTask> tasks, Consumer<Boolean> publishHeld) {
-    List<Thread> threads = new ArrayList<>();
+    Map<Thread, TaskInterrupt> interrupts = new HashMap<>();
     try {
-      start("ring-leader-events", LISTENER, it -> tell(publishHeld));
-      tasks.forEach(
-          (bean, task) -> threads.add(start("ring-leader-" + bean, "The task " + bean, task)));
+      start("ring-leader-events", LISTENER, it -> tell(publishHeld), new TaskInterrupt());
+      tasks.forEach((bean, task) -> {
+        TaskInterrupt interrupt = new TaskInterrupt();
+        interrupts.put(start("ring-leader-" + bean, "The task " + bean, task, interrupt), interrupt);
+      });
       awaitEndOfTerm();
     } finally {
       term.end();
       // Not the thread of the events, because its listeners must now stop their work.
-      threads.stream().filter(running::containsKey).forEach(Thread::interrupt);
+      interrupts.keySet().retainAll(running.keySet());
+      interrupts.forEach((thread, interrupt) -> interrupt.send(thread));
       awaitParts();
+      interrupts.values().forEach(it -> it.awaitLeftWork(STOP_TIME));
     }
     return Optional.ofNullable(firstFailure.get());
   }
@@ -103,8 +108,8 @@ final class TermWork {
     }
   }
 
-  private Thread start(String threadName, String name, LeaderTask part) {
-    Thread thread = new Thread(() -> runPart(name, part), threadName);
+  private Thread start(String threadName, String name, LeaderTask part, TaskInterrupt interrupt) {
+    Thread thread = new Thread(() -> runPart(name, part, interrupt), threadName);
     thread.setDaemon(true);
     running.put(thread, name);
     try {
@@ -116,13 +121,14 @@ final class TermWork {
     return thread;
   }
 
-  private void runPart(String name, LeaderTask part) {
+  private void runPart(String name, LeaderTask part, TaskInterrupt interrupt) {
     try {
       part.run(term);
       if (term.held()) {
         LOG.info("%s has returned, which ends %s for all tasks".formatted(name, term));
       }
     } catch (Throwable failure) { // an Error too, or the failure would not reach the daemon
+      interrupt.onFailure(failure);
       onFailure(name, failure);
     } finally {
       term.end();

@@ -37,7 +37,7 @@ class AlarmsIT {
       signal.signal(signal.SIGTERM, lambda *_: sys.exit())
       me = ringdaemon.register(name + "-ring", id=sys.argv[2], port=9, ttl=30)
       me.ready()
-      leader = ringdaemon.Leader(name + "-election", task, lease=60)
+      leader = ringdaemon.Leader(name + "-election", task, lease=60, quick_failover=True)
       if name == "killed":
           worker = ringdaemon.Worker("killed-pool", task, items=["door"])
           ringdaemon.once("killed-cron", lambda: None, every=1)

@@ -38,7 +38,7 @@ class LeadersIT {
       def send_report():
           print("sent")
       if sys.argv[1:] == ["crash"]:
-          ringdaemon.lead("crash", lambda term: term.wait(900), id="python", lease=600)
+          ringdaemon.lead("crash", lambda term: term.wait(900), id="python", lease=600, quick_failover=True)
       elif sys.argv[1:]:
           %s
           sys.exit()
@@ -56,7 +56,7 @@ class LeadersIT {
         }
         public static void main(String[] words) throws Exception {
           if (java.util.List.of(words).contains("crash")) {
-            Candidate.of("crash").id("java").lease(Duration.ofMinutes(10)).lead(term -> term.await(Duration.ofHours(1)));
+            Candidate.of("crash").id("java").lease(Duration.ofMinutes(10)).quickFailover(true).lead(term -> term.await(Duration.ofHours(1)));
           } else if (words.length > 0) {
             Once.run(words[0], Duration.ofHours(1), () -> System.out.println(words[0].equals("report") ? "sent" : words[1]));
             return;
@@ -83,7 +83,7 @@ class LeadersIT {
         defer stop()
         if os.Args[len(os.Args)-1] == "crash" {
           wait := func(ctx context.Context, _ *ringdaemon.Term) error { <-ctx.Done(); return nil }
-          log.Fatal(ringdaemon.Lead(ctx, "crash", wait, ringdaemon.LeadOptions{ID: "go", Lease: 10 * time.Minute}))
+          log.Fatal(ringdaemon.Lead(ctx, "crash", wait, ringdaemon.LeadOptions{ID: "go", Lease: 10 * time.Minute, QuickFailover: true}))
         } else if len(os.Args) > 1 {
           send := func(context.Context) error { fmt.Println("sent"); return nil }
           if _, err := ringdaemon.Once(ctx, "report", time.Hour, send, ringdaemon.OnceOptions{}); err != nil {
