@@ -16,6 +16,9 @@ const (
 	userOfImage = 65532
 	notAccepted = -1 // the server hasn't accepted the connection yet
 	unknownUser = -2
+
+	// gVisor lists a connection only once the server has accepted it.
+	unlistedPatience = 500 * time.Millisecond
 )
 
 // checkOwner keeps a token that the library has found by itself from the programs of other users, which can listen on the port of a
@@ -23,8 +26,8 @@ const (
 func checkOwner(ctx context.Context, connection net.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)
 	defer cancel()
-	user := userOfPeer(connection)
-	for pause := time.Millisecond; user == notAccepted; pause = min(2*pause, 100*time.Millisecond) {
+	user, began := userOfPeer(connection), time.Now()
+	for pause := time.Millisecond; user == notAccepted || user == unknownUser && time.Since(began) < unlistedPatience; pause = min(2*pause, 100*time.Millisecond) {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -32,15 +35,26 @@ func checkOwner(ctx context.Context, connection net.Conn) error {
 			user = userOfPeer(connection)
 		}
 	}
-	program := "whose user Linux doesn't show"
-	if user != unknownUser {
-		if mayRunDaemon(user) {
-			return nil
-		}
-		program = fmt.Sprint("of the user ", user)
+	program := fmt.Sprint("of the user ", user)
+	switch {
+	case user == unknownUser:
+		program = "whose user Linux doesn't show"
+	case user == overflowUser():
+		program = "of the user nobody, or of any user outside this user namespace (as with PrivateUsers=yes, or in a rootless container)"
+	case mayRunDaemon(user):
+		return nil
 	}
 	return fmt.Errorf("the port belongs to a program %s, so it doesn't get this host's token. "+
-		"Stop that program. If it is your daemon, name the token's file in RING_DAEMON_TOKEN_FILE", program)
+		"If it is your daemon, name the token's file in RING_DAEMON_TOKEN_FILE. Otherwise stop that program", program)
+}
+
+// overflowUser is the ID that Linux shows for every user outside this user namespace, so that it can stand for anybody.
+func overflowUser() int64 {
+	text, _ := os.ReadFile("/proc/sys/kernel/overflowuid")
+	if user, err := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64); err == nil {
+		return user
+	}
+	return 65534
 }
 
 func mayRunDaemon(user int64) bool {

@@ -9,6 +9,8 @@ const SOURCE = String.raw`require => {
   const { setTimeout: sleep } = require('node:timers/promises');
   const NOT_ACCEPTED = -1;
   const USER_OF_IMAGE = 65532;
+  const UNLISTED_PATIENCE = 500; // gVisor lists a connection only once the server has accepted it
+  const OF_OVERFLOW_USER = 'of the user nobody, or of any user outside this user namespace (as with PrivateUsers=yes, or in a rootless container)';
   const checked = new WeakSet();
   const read = file => readFile(file, 'utf8').catch(() => '');
   const hex = (number, digits) => number.toString(16).toUpperCase().padStart(digits, '0');
@@ -37,12 +39,17 @@ const SOURCE = String.raw`require => {
 
   async function check(socket) {
     if (socket.connecting) await once(socket, 'connect');
+    const began = performance.now();
+    const mayChange = user => user === NOT_ACCEPTED || (user === undefined && performance.now() - began < UNLISTED_PATIENCE);
     let user;
-    for (let pause = 1; (user = await userOfPeer(socket)) === NOT_ACCEPTED && !socket.destroyed; pause = Math.min(2 * pause, 100)) await sleep(pause);
-    if (!(await mayRunDaemon(user))) {
-      const program = user === undefined ? "whose user Linux doesn't show" : 'of the user ' + user;
+    for (let pause = 1; mayChange(user = await userOfPeer(socket)) && !socket.destroyed; pause = Math.min(2 * pause, 100)) await sleep(pause);
+    // Linux shows this ID for every user outside this user namespace, so it can stand for anybody.
+    const isOverflow = user === Number((await read('/proc/sys/kernel/overflowuid')) || 65534);
+    if (isOverflow || !(await mayRunDaemon(user))) {
+      const known = isOverflow ? OF_OVERFLOW_USER : 'of the user ' + user;
+      const program = user === undefined ? "whose user Linux doesn't show" : known;
       throw new Error('the port belongs to a program ' + program + ", so it doesn't get this host's token. " +
-        "Stop that program. If it is your daemon, name the token's file in RING_DAEMON_TOKEN_FILE");
+        "If it is your daemon, name the token's file in RING_DAEMON_TOKEN_FILE. Otherwise stop that program");
     }
     checked.add(socket);
   }

@@ -10,22 +10,35 @@ import time
 _ACCOUNTS_FILE = "/etc/ring-daemon/http.auth"
 _USER_OF_IMAGE = 65532
 _NOT_ACCEPTED = -1
+_UNLISTED_PATIENCE = 0.5  # seconds; gVisor lists a connection only once the server has accepted it
+_OF_OVERFLOW_USER = "of the user nobody, or of any user outside this user namespace (as with PrivateUsers=yes, or in a rootless container)"
 
 
 def _check_owner(connected: socket.socket, timeout: float) -> None:
     """Raises OSError unless the server runs as a user that may run the daemon. Linux shows the user once the server has accepted."""
-    deadline, pause = time.monotonic() + timeout, 0.001
-    while (user := _user_of_peer(connected)) == _NOT_ACCEPTED:
-        if time.monotonic() > deadline:
+    began, pause = time.monotonic(), 0.001
+    while (user := _user_of_peer(connected)) in (_NOT_ACCEPTED, None):
+        waited = time.monotonic() - began
+        if user is None and waited >= min(timeout, _UNLISTED_PATIENCE):
+            break
+        if waited > timeout:
             raise TimeoutError("timed out")
         time.sleep(pause)
         pause = min(2 * pause, 0.1)
-    if user not in _users_of_daemons():
-        program = "whose user Linux doesn't show" if user is None else f"of the user {user}"
+    overflow = _overflow_user()
+    if user not in _users_of_daemons() - {overflow}:
+        program = "whose user Linux doesn't show" if user is None else _OF_OVERFLOW_USER if user == overflow else f"of the user {user}"
         raise OSError(
             f"the port belongs to a program {program}, so it doesn't get this host's token. "
-            "Stop that program. If it is your daemon, name the token's file in RING_DAEMON_TOKEN_FILE"
+            "If it is your daemon, name the token's file in RING_DAEMON_TOKEN_FILE. Otherwise stop that program"
         )
+
+
+def _overflow_user() -> int:
+    """The ID that Linux shows for every user outside this user namespace, so that it can stand for anybody."""
+    with contextlib.suppress(OSError, ValueError), open("/proc/sys/kernel/overflowuid") as file:
+        return int(file.read())
+    return 65534
 
 
 def _users_of_daemons() -> set[int]:

@@ -74,7 +74,7 @@ class Fallbacks(HttpCase):
         self.daemon.more = {"fallback": {"urls": urls, "host": "ours"}}
 
     def lead(self) -> Leader:
-        leader = Leader("billing", work_while_held, id="me")
+        leader = Leader("billing", work_while_held, id="me", quick_failover=True)
         self.addCleanup(leader.leave)
         until(leader.held)
         return leader

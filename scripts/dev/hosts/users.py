@@ -14,6 +14,7 @@ from waiting import until
 DAEMON, WORKER, STRANGER, ADMIN = 60001, 60002, 60003, 60004
 CHECKOUT = FOLDER / "checkout"  # where other users can read it
 PROGRAM = str(CHECKOUT / "scripts/ring-daemon")
+OVERFLOW = 65534  # how Linux shows every user outside a user namespace
 ETC = Path("/etc/ring-daemon")
 TOKEN = "a-token-that-is-long-enough"
 POOL = "/api/v1/pools/cameras"
@@ -87,11 +88,15 @@ def check_roles() -> None:
     check("secret" in curl(0, POOL) and "secret" not in curl(STRANGER, POOL) + curl(WORKER, POOL), "only operators see an item's data")
     check(curl(WORKER, "/v1/kv/setting", "-XPUT", "-dsecret").endswith("true 200"), "a member of the group is a worker")
     check("secret 200" in curl(WORKER, "/v1/kv/setting?raw") and curl(STRANGER, "/v1/kv/setting").endswith(" 403"), "only workers see a value")
+    proxied = ("-H", "X-Forwarded-For: 10.0.0.7")
+    check("secret" not in curl(0, POOL, *proxied) and curl(0, POOL, "-XDELETE", *proxied).endswith(" 403"), "a visitor of root's proxy only reads")
     for user, words in (WORKER, "leave"), (STRANGER, "leave"), (STRANGER, "job backup --every=1h -- true"):
         refusal = run(user, PROGRAM, *words.split())
         check(0 < refusal.find("ring-daemon-workers") < refusal.find("server.allow_insecure"), f"{words} is refused, with what to do")
     check("ring-daemon-workers" in curl(STRANGER, "/sign-in"), "so is a stranger's browser")
     check("may only read: guest" in run(STRANGER, PROGRAM, "status"), "status names the user whose work is refused")
+    Path("/etc/group").write_text("root:x:0:\n")
+    check("groupadd --system ring-daemon-workers && usermod" in curl(STRANGER, "/sign-in"), "without the group, the advice creates it")
     Path("/etc/group").write_text(f"root:x:0:\nring-daemon-workers:x:{STRANGER}:app\n")
     check(run(STRANGER, PROGRAM, "job", "backup", "--every=1h", "--", "true").startswith("0 "), "a new member of the group can work at once")
     check("work_refused" not in curl(0, "/api/v1/health"), "and the warning ends")
@@ -144,9 +149,9 @@ def check_tokens() -> None:
     ETC.mkdir()
     (ETC / "operator.token").write_text(TOKEN)
     (ETC / "http.auth").write_text(f"operator token admin {TOKEN}\n")
-    os.chown(ETC / "http.auth", ADMIN, ADMIN)
     commands = clients()
-    for user, is_trusted in (STRANGER, False), (DAEMON, True), (ADMIN, True):
+    for user, owner, is_trusted in (STRANGER, ADMIN, False), (OVERFLOW, OVERFLOW, False), (DAEMON, ADMIN, True), (ADMIN, ADMIN, True):
+        os.chown(ETC / "http.auth", owner, owner)
         heard = FOLDER / f"heard-by-{user}"
         with heard.open("w") as file:
             listener = subprocess.Popen([*become(user), "python3", "-c", LISTENER], stdout=file)
@@ -157,7 +162,8 @@ def check_tokens() -> None:
             if is_trusted:
                 check(heard.read_text().count(TOKEN) > before, f"{name} sends its token to the user {user}")
             else:
-                check(TOKEN not in heard.read_text() and "RING_DAEMON_TOKEN_FILE" in output, f"{name} keeps its token from a stranger, and says why")
+                check(TOKEN not in heard.read_text() and "RING_DAEMON_TOKEN_FILE" in output, f"{name} keeps its token from the user {user}, and says why")
+                check(("user namespace" in output) == (user == OVERFLOW), f"{name} names user namespaces only for the overflow ID")
         stop(listener)
     daemon = start_daemon(f"--set=server.auth_file={ETC}/http.auth")
     check(run(0, PROGRAM, "pool", "cameras", "--add=b").startswith("0 "), "the package's daemon gets the token")

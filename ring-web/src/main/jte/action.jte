@@ -16,5 +16,5 @@
 <p class="act"><a class="button danger" href="?ask=down">Forget ${finding.forget().size()} instances…</a> <span>${finding.action()}</span></p>
 @else
 @template.advice(finding = finding)
-@if(!finding.forget().isEmpty())@template.signIn(purpose = "forget " + (finding.forget().size() == 1 ? Wording.names(finding.forget()) : "them"))@endif
+@if(!finding.forget().isEmpty())@template.signIn(frame = page.frame(), purpose = "forget " + (finding.forget().size() == 1 ? Wording.names(finding.forget()) : "them"))@endif
 @endif

@@ -10,5 +10,5 @@ ${content}
 <a class="button" href="${action}">Cancel</a>
 </form>
 @else
-@template.signIn(purpose = purpose)
+@template.signIn(frame = frame, purpose = purpose)
 @endif

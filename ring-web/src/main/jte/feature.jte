@@ -13,7 +13,7 @@
 <section class="verdict ${first.level().style()}" aria-label="Health">
 @template.headline(finding = first)
 @template.advice(finding = first, details = view.details(first))
-@if(!view.actions().isEmpty() && !mayChange)@template.signIn(purpose = "make changes")
+@if(!view.actions().isEmpty() && !mayChange)@template.signIn(frame = view.frame(), purpose = "make changes")
 @elseif(!view.actions().isEmpty())<div class="act">@template.buttons(actions = view.actions(), address = view.shown(), size = "")<span>${Table.Action.effects(view.actions().stream())}</span></div>@endif
 @if(findings.size() > 1)<ul class="findings">@for(var other : findings.subList(1, findings.size()))@template.finding(finding = other, details = view.details(other))@endfor</ul>@endif
 </section>
@@ -65,7 +65,7 @@
 </tbody>
 </table>
 @if(actions && !table.effects().isEmpty())<p class="sub ${brief ? "beside-buttons" : ""}">${table.effects()}</p>@endif
-@if(table.hasActions() && !mayChange)@template.signIn(purpose = "make changes")@endif
+@if(table.hasActions() && !mayChange)@template.signIn(frame = view.frame(), purpose = "make changes")@endif
 @if(table.pages().isPresent())
 !{var pages = table.pages().get();}
 <nav class="pages" aria-label="Pages of ${table.title()}">

@@ -24,7 +24,7 @@
 </form>
 @endif
 @else
-@template.signIn(purpose = "forget or change it")
+@template.signIn(frame = page.frame(), purpose = "forget or change it")
 @endif
 </section>
 <dl class="facts" data-key="facts">

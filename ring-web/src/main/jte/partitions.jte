@@ -66,7 +66,7 @@ still read, until nobody needs its data any more.</p>
 </tbody>
 </table>
 @if(page.mayChange())<p class="sub">The state of a locked partition can't be changed until it is unlocked, not even by its owners.</p>@endif
-@if(!page.mayChange())@template.signIn(purpose = "change partitions")@endif
+@if(!page.mayChange())@template.signIn(frame = page.frame(), purpose = "change partitions")@endif
 @if(page.clustersKeys())
 <p>These shares only hold for keys that look random. With <code>key_hash: fnv1a</code>, keys that differ only at the end, such as tenant-001 to tenant-100, nearly all go to one partition.
 Set <code>key_hash: mixed</code> for this partition ring on all nodes. That moves most keys once.</p>

@@ -311,7 +311,8 @@ public final class Worker implements AutoCloseable {
       Worker worker =
           new Worker(
               new WorkerLoop(
-                  new WorkerLoop.Settings(name, stopTime, all, items, eligible, stop, quickFailover),
+                  new WorkerLoop.Settings(
+                      name, stopTime, all, items, eligible, stop, quickFailover),
                   routes,
                   task,
                   log));

@@ -1,11 +1,11 @@
 package io.ringdaemon.client;
 
-import io.ringdaemon.client.internal.TaskInterrupt;
 import io.ringdaemon.client.DaemonChoice.Target;
 import io.ringdaemon.client.PoolRoutes.Kind;
 import io.ringdaemon.client.WorkerSession.Action;
 import io.ringdaemon.client.WorkerSession.Request;
 import io.ringdaemon.client.internal.RefusedException;
+import io.ringdaemon.client.internal.TaskInterrupt;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.Passwords;
 import java.io.IOException;

@@ -1,16 +1,16 @@
 package io.ringdaemon.client;
 
-import org.junit.jupiter.api.Tag;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The fakes for elections. Those of a fake ring are the real candidates. */
@@ -81,7 +81,8 @@ class FakeLeadersTest {
       assertThat(next()).isEqualTo("starts");
       long began = System.nanoTime();
       candidate.close();
-      assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofMillis(1900));
+      assertThat(Duration.ofNanos(System.nanoTime() - began))
+          .isGreaterThan(Duration.ofMillis(1900));
     }
   }
 

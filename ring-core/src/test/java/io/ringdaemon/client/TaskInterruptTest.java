@@ -19,8 +19,8 @@ class TaskInterruptTest {
   /** The task catches the interrupt and returns. Gives the time until its term would end. */
   private Duration stop(Callable<?> task, Duration stopTime) throws InterruptedException {
     Thread thread = Thread.ofPlatform().daemon().start(new FutureTask<>(task));
-    while (thread.getState() != Thread.State.WAITING
-        && thread.getState() != Thread.State.TIMED_WAITING) {
+    while (thread.getState() == Thread.State.RUNNABLE
+        || thread.getState() == Thread.State.BLOCKED) {
       Thread.onSpinWait();
     }
     long began = System.nanoTime();
@@ -49,5 +49,13 @@ class TaskInterruptTest {
 
     assertThat(stop(() -> term.await(hour), hour)).isLessThan(hour);
     assertThat(stop(() -> new CountDownLatch(1).await(1, TimeUnit.HOURS), hour)).isLessThan(hour);
+  }
+
+  @Test
+  void aWaitThatIgnoresTheInterruptLeavesNoWork() throws InterruptedException {
+    Duration hour = Duration.ofHours(1);
+    var step = new CompletableFuture<>().completeOnTimeout("", 300, TimeUnit.MILLISECONDS);
+
+    assertThat(stop(() -> step.join(), hour)).isLessThan(hour);
   }
 }

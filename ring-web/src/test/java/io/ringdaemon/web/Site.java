@@ -5,6 +5,7 @@ import io.ringdaemon.web.api.WebRoutes;
 import io.ringdaemon.web.http.Accounts;
 import io.ringdaemon.web.http.CsrfGuard;
 import io.ringdaemon.web.http.Gate;
+import io.ringdaemon.web.http.LocalRights;
 import io.ringdaemon.web.http.PlainHttp;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
@@ -39,6 +40,10 @@ public final class Site {
   }
 
   public Site(FakeService service, Accounts accounts) {
+    this(service, accounts, Optional.empty());
+  }
+
+  Site(FakeService service, Accounts accounts, Optional<LocalRights> localRights) {
     this.service = service;
     var metrics = new PrometheusMetrics();
     this.router =
@@ -46,7 +51,7 @@ public final class Site {
             service,
             metrics,
             CsrfGuard.anyHost(),
-            new Gate(() -> accounts, Optional.empty(), metrics, PlainHttp.TIMERS),
+            new Gate(() -> accounts, localRights, metrics, PlainHttp.TIMERS),
             PlainHttp.TIMERS);
   }
 

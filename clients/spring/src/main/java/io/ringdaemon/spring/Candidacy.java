@@ -3,6 +3,7 @@ package io.ringdaemon.spring;
 import io.ringdaemon.client.LeaderTask;
 import io.ringdaemon.client.Registration;
 import io.ringdaemon.client.Term;
+import io.ringdaemon.client.internal.LeaderTaskLabel;
 import io.ringdaemon.text.Failures;
 import java.io.IOException;
 import java.time.Duration;
@@ -87,6 +88,20 @@ final class Candidacy implements DisposableBean {
           }
         });
     tasks = found;
+  }
+
+  /**
+   * The value of {@link LeaderTaskLabel}, by which the daemons notice a leader that lacks a task.
+   * Empty for an application that stays out of the election. A lazy one may join it later.
+   */
+  Optional<String> taskLabel() {
+    boolean isLazy =
+        context
+            .getEnvironment()
+            .getProperty("spring.main.lazy-initialization", Boolean.class, false);
+    return !tasks.isEmpty() || hasListener() || leadershipInUse || isLazy
+        ? Optional.of(LeaderTaskLabel.write(tasks.keySet()))
+        : Optional.empty();
   }
 
   void onJoined(Registration registration) {

@@ -2,8 +2,10 @@ package io.ringdaemon.spring;
 
 import io.ringdaemon.client.HandoverListener;
 import io.ringdaemon.client.Registration;
+import io.ringdaemon.client.internal.LeaderTaskLabel;
 import io.ringdaemon.text.Failures;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -130,8 +132,18 @@ final class Membership implements SmartLifecycle, ApplicationListener<Applicatio
     Optional.ofNullable(properties.replicas()).ifPresent(builder::replicas);
     Optional.ofNullable(properties.spread()).ifPresent(builder::spread);
     Optional.ofNullable(properties.ttl()).ifPresent(builder::ttl);
+    candidacy
+        .taskLabel()
+        .filter(this::fitsBesideOwnLabels)
+        .ifPresent(tasks -> builder.label(LeaderTaskLabel.NAME, tasks));
     properties.labels().forEach(builder::label);
     return builder;
+  }
+
+  /** The daemon refuses an instance whose labels have more than 1 KiB. */
+  private boolean fitsBesideOwnLabels(String tasks) {
+    String all = properties.labels() + LeaderTaskLabel.NAME + tasks;
+    return all.getBytes(StandardCharsets.UTF_8).length <= 1000;
   }
 
   /** Spring Boot reports readiness only after this, so a rolling deploy waits for the hand-over. */

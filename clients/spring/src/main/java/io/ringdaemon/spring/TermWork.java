@@ -1,8 +1,8 @@
 package io.ringdaemon.spring;
 
-import io.ringdaemon.client.internal.TaskInterrupt;
 import io.ringdaemon.client.LeaderTask;
 import io.ringdaemon.client.Term;
+import io.ringdaemon.client.internal.TaskInterrupt;
 import io.ringdaemon.text.Failures;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -74,7 +74,8 @@ final class TermWork {
       start("ring-leader-events", LISTENER, it -> tell(publishHeld), new TaskInterrupt());
       tasks.forEach((bean, task) -> {
         TaskInterrupt interrupt = new TaskInterrupt();
-        interrupts.put(start("ring-leader-" + bean, "The task " + bean, task, interrupt), interrupt);
+        interrupts.put(
+            start("ring-leader-" + bean, "The task " + bean, task, interrupt), interrupt);
       });
       awaitEndOfTerm();
     } finally {

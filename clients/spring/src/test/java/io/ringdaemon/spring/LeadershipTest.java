@@ -9,6 +9,8 @@ import io.ringdaemon.client.Registration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
@@ -165,6 +167,38 @@ final class LeadershipTest {
           throw new IOException("the disk is full");
         }
       };
+    }
+  }
+
+  @Test
+  void aCandidateNamesItsTasksInALabel() {
+    Map.of(Tasks.class, "billing,outbox", Annotated.class, "(none)", Unrelated.class, "no label")
+        .forEach((beans, tasks) -> {
+          try (var context = start(beans, false)) {
+            var labels = context.getBean(Registration.class).ring().owner("key").labels();
+            assertThat(labels.getOrDefault("leader-tasks", "no label")).isEqualTo(tasks);
+          }
+        });
+  }
+
+  static class Delegating {
+    @Bean
+    LeaderTask billing() {
+      return term -> {
+        STEPS.add("waits");
+        new CompletableFuture<>().get();
+      };
+    }
+  }
+
+  @Test
+  void aTaskThatWaitsForAnotherThreadKeepsTheLeadForTheStopTime() {
+    try (var context = start(Delegating.class, false)) {
+      awaitSteps("waits");
+      long began = System.nanoTime();
+      context.getBean(Registration.class).close();
+      assertThat(Duration.ofNanos(System.nanoTime() - began))
+          .isGreaterThan(Duration.ofMillis(1900));
     }
   }
 

@@ -21,13 +21,16 @@ public final class DaemonOwner {
   private static final String USER_OF_PACKAGE = "ring-daemon";
   private static final long MAX_PAUSE_MILLIS = 100;
 
+  /** gVisor lists a connection only once the server has accepted it. */
+  private static final Duration UNLISTED_PATIENCE = Duration.ofMillis(500);
+
   /** The request wasn't sent. */
   public static final class StrangerException extends IOException {
     private static final long serialVersionUID = 1;
 
     StrangerException(String program) {
       super(
-          "the port belongs to %s, so it doesn't get this host's token. Stop that program. If it is your daemon, name the token's file in RING_DAEMON_TOKEN_FILE"
+          "the port belongs to %s, so it doesn't get this host's token. If it is your daemon, name the token's file in RING_DAEMON_TOKEN_FILE. Otherwise stop that program"
               .formatted(program));
     }
   }
@@ -44,15 +47,19 @@ public final class DaemonOwner {
     for (long pause = 1; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
       Long user = SocketOwners.ofPeers(List.of(ends)).get(ends);
       if (user == null) {
-        throw new StrangerException("a program whose user Linux doesn't show");
-      }
-      if (user != SocketOwners.NOT_ACCEPTED) {
+        if (System.nanoTime() - began >= Math.min(timeout.toNanos(), UNLISTED_PATIENCE.toNanos())) {
+          throw new StrangerException("a program whose user Linux doesn't show");
+        }
+      } else if (user != SocketOwners.NOT_ACCEPTED) {
+        if (SocketOwners.isOverflow(user)) {
+          throw new StrangerException(
+              "a program of the user nobody, or of any user outside this user namespace (as with PrivateUsers=yes, or in a rootless container)");
+        }
         if (!mayRunDaemon(user, tokenFile.resolveSibling("http.auth"))) {
           throw new StrangerException("a program of the user " + SocketOwners.nameOf(user));
         }
         return;
-      }
-      if (System.nanoTime() - began > timeout.toNanos()) {
+      } else if (System.nanoTime() - began > timeout.toNanos()) {
         throw new SocketTimeoutException("the daemon doesn't accept the connection");
       }
       try {

@@ -25,6 +25,8 @@ public final class SocketOwners {
   /** The connection is open, but the server hasn't accepted it yet. */
   public static final long NOT_ACCEPTED = -1;
 
+  private static final long DEFAULT_OVERFLOW = 65534;
+
   // The columns of a row, after its number and its two addresses.
   private static final int STATE = 0;
   private static final int USER = 4;
@@ -113,6 +115,19 @@ public final class SocketOwners {
   public static long ownUser() {
     Optional<List<String>> row = rowOf("/proc/self/status", "\t", 0, "Uid:");
     return row.isPresent() ? Long.parseLong(row.get().get(2)) : -1;
+  }
+
+  /**
+   * Whether this is the ID that Linux shows for every user outside this process's user namespace.
+   * It must get no rights, because it can stand for anybody.
+   */
+  public static boolean isOverflow(long user) {
+    // A stream, because Linux answers only the first read of such a file.
+    try (BufferedReader file = Files.newBufferedReader(Path.of("/proc/sys/kernel/overflowuid"))) {
+      return user == Long.parseLong(file.readLine());
+    } catch (IOException | NumberFormatException hidden) {
+      return user == DEFAULT_OVERFLOW;
+    }
   }
 
   /** The name of a user in /etc/passwd, or else its ID. */

@@ -1,7 +1,10 @@
 package io.ringdaemon.client.internal;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -16,6 +19,10 @@ public final class TaskInterrupt {
   /** The JDK's methods in which a thread waits for a future, a thread, an executor or a process. */
   private static final Set<String> WAITS =
       Set.of("awaitDone", "waitingGet", "timedGet", "join", "awaitTermination", "waitFor");
+
+  /** Their method {@code join} ignores an interrupt, so it leaves no work behind. */
+  private static final Set<String> UNINTERRUPTIBLE =
+      Set.of(CompletableFuture.class.getName(), ForkJoinTask.class.getName());
 
   /** Ends the wait just before the task would count as overdue. */
   private static final Duration MARGIN = Duration.ofMillis(50);
@@ -39,7 +46,8 @@ public final class TaskInterrupt {
     if (sent
         && Stream.iterate(failure, it -> it != null, Throwable::getCause)
             .limit(MAX_CAUSES)
-            .anyMatch(it -> it instanceof InterruptedException && waitsForWork(it.getStackTrace()))) {
+            .anyMatch(
+                it -> it instanceof InterruptedException && waitsForWork(it.getStackTrace()))) {
       hasLeftWork = true;
     }
   }
@@ -57,10 +65,14 @@ public final class TaskInterrupt {
   }
 
   private static boolean waitsForWork(StackTraceElement[] stack) {
-    return Stream.of(stack)
-        .takeWhile(frame -> "java.base".equals(frame.getModuleName()))
-        .anyMatch(frame ->
-            WAITS.contains(frame.getMethodName())
-                || frame.getClassName().endsWith(".ExecutorCompletionService"));
+    List<StackTraceElement> inJdk =
+        Stream.of(stack).takeWhile(it -> "java.base".equals(it.getModuleName())).toList();
+    return inJdk.stream()
+            .anyMatch(it ->
+                WAITS.contains(it.getMethodName())
+                    || it.getClassName().endsWith(".ExecutorCompletionService"))
+        && inJdk.stream()
+            .noneMatch(it ->
+                it.getMethodName().equals("join") && UNINTERRUPTIBLE.contains(it.getClassName()));
   }
 }

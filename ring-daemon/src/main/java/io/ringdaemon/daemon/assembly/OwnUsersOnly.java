@@ -24,6 +24,7 @@ final class OwnUsersOnly implements PeerCheck {
     if (user == SocketOwners.NOT_ACCEPTED) {
       return Verdict.ASK_AGAIN;
     }
-    return user == 0 || user == ownUser ? Verdict.ALLOWED : Verdict.OTHER_USER;
+    boolean isOwn = user == ownUser && !SocketOwners.isOverflow(user);
+    return user == 0 || isOwn ? Verdict.ALLOWED : Verdict.OTHER_USER;
   }
 }

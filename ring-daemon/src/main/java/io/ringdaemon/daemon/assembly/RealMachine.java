@@ -41,8 +41,10 @@ final class RealMachine implements Machine {
   private final NettyLoop loop;
   private final World world;
   private final ScheduledExecutorService userThread = RealThreads.INSTANCE.start("users");
+  private final ScheduledExecutorService directoryThread =
+      RealThreads.INSTANCE.start("users-directory");
   private final Optional<PeerUsers> peerUsers =
-      Optional.of(new PeerUsers(userThread)).filter(any -> SocketOwners.ARE_KNOWN);
+      Optional.of(new PeerUsers(userThread, directoryThread)).filter(any -> SocketOwners.ARE_KNOWN);
   private volatile Optional<Watchdog> watchdog = Optional.empty();
 
   RealMachine(Metrics metrics) {
@@ -146,6 +148,7 @@ final class RealMachine implements Machine {
   public void stop() {
     watchdog.ifPresent(Watchdog::stop);
     userThread.shutdown();
+    directoryThread.shutdown();
     loop.stop();
   }
 }

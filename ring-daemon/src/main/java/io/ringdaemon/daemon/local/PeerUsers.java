@@ -22,9 +22,11 @@ public final class PeerUsers {
   private record Question(Ends ends, CompletableFuture<Optional<Long>> answer) {}
 
   private final Executor thread;
+  private final Executor directoryThread;
   private List<Question> waiting = new ArrayList<>(); // guarded by this
 
-  public PeerUsers(Executor thread) {
+  public PeerUsers(Executor thread, Executor directoryThread) {
+    this.directoryThread = directoryThread;
     this.thread = thread;
   }
 
@@ -42,6 +44,11 @@ public final class PeerUsers {
   /** It may block. */
   public Executor thread() {
     return thread;
+  }
+
+  /** For questions to a directory such as LDAP, so that one that hangs delays no other user. */
+  public Executor directoryThread() {
+    return directoryThread;
   }
 
   private synchronized List<Question> takeWaiting() {

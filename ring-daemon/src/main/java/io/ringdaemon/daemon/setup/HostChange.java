@@ -111,6 +111,7 @@ final class HostChange {
         node.with(files.shared().orElse(node.cluster().shared()))
             .withSeeds(files.seeds().isEmpty() ? node.cluster().seeds() : files.seeds());
     files.equate(NodeSetup.CONFIG, repeated.earlierConfigurations(), repeated.configuration());
+    files.equate(NodeSetup.ACCOUNTS, List.of(repeated.earlierAccounts()), repeated.accounts());
     if (keepsEdits) {
       files.acceptEdits(NodeSetup.CONFIG, repeated.configuration());
     }
@@ -149,11 +150,30 @@ final class HostChange {
             List.of(
                 new Entry(NodeSetup.CONFIG, reseeded.configuration(), SetupFiles.Reader.EVERYONE)));
       }
-      control("restart");
+      addReaderToEditedAccounts();
+      control(onlyAddsReader() ? "start" : "restart");
       if (isChanged(NodeSetup.CONFIG)) {
         awaitDaemon(tried);
       }
     });
+  }
+
+  /** A host that was set up before 0.13.0 gets the reader's account, and keeps its own accounts. */
+  private void addReaderToEditedAccounts() throws IOException {
+    if (isChanged(NodeSetup.READER_TOKEN) && !isChanged(NodeSetup.ACCOUNTS)) {
+      String accounts =
+          SecretFiles.withReader(
+              NodeSetup.readSecretFiles(node.dir()).accounts(), node.cluster().secrets());
+      files.write(List.of(new Entry(NodeSetup.ACCOUNTS, accounts, SetupFiles.Reader.AS_BEFORE)));
+    }
+  }
+
+  /** That needs no restart, because a running daemon reads changed accounts by itself. */
+  private boolean onlyAddsReader() {
+    return isChanged(NodeSetup.READER_TOKEN)
+        && changes.stream()
+            .map(Entry::name)
+            .allMatch(List.of(NodeSetup.READER_TOKEN, NodeSetup.ACCOUNTS)::contains);
   }
 
   /** The present configuration, with all its edits. */

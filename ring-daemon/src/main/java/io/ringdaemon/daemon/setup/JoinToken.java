@@ -72,6 +72,14 @@ public record JoinToken(
       require("worker's token", worker.matches(SECRET));
     }
 
+    /**
+     * The token of a third account, which only reads. It follows from the worker's, so all hosts
+     * have the same, and a rotation replaces it. It doesn't reveal the worker's.
+     */
+    String reader() {
+      return SetupFiles.sha256("reader " + worker);
+    }
+
     static Secrets generate() {
       var random = new SecureRandom();
       return new Secrets(

@@ -55,6 +55,7 @@ record NodeSetup(
     boolean readersSignIn) {
   static final String CONFIG = "ring-daemon.yaml";
   static final String KEYS = "gossip.keys";
+  static final String READER_TOKEN = "reader.token";
   static final String ACCOUNTS = "http.auth";
 
   /** With anonymous readers on this host. */
@@ -148,6 +149,20 @@ record NodeSetup(
   }
 
   private static String accounts(JoinToken cluster, boolean readersSignIn) {
+    return SecretFiles.withReader(earlierAccounts(cluster, readersSignIn), cluster.secrets());
+  }
+
+  /** The accounts that {@code init} writes. */
+  String accounts() {
+    return accounts(cluster, readersSignIn);
+  }
+
+  /** What releases before 0.13.0 wrote, which had no reader's token. */
+  String earlierAccounts() {
+    return earlierAccounts(cluster, readersSignIn);
+  }
+
+  private static String earlierAccounts(JoinToken cluster, boolean readersSignIn) {
     return """
     # Accounts for HTTP: see docs/security.md. The tokens are in %s and %s.
     operator token operator sha256:%s

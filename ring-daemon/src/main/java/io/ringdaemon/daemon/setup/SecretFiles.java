@@ -51,8 +51,14 @@ record SecretFiles(String keys, String accounts) {
     keyLines.add(next.key() + NEXT);
     List<String> lines =
         replace(accounts.lines().toList(), "operator", old.operator(), next.operator());
-    return new SecretFiles(
-        text(keyLines), text(replace(lines, "worker", old.worker(), next.worker())));
+    lines = replace(lines, "worker", old.worker(), next.worker());
+    lines = replace(lines, "reader", old.reader(), next.reader());
+    return new SecretFiles(text(keyLines), text(lines));
+  }
+
+  /** These accounts, and that of the reader's token if it is missing. */
+  static String withReader(String accounts, JoinToken.Secrets secrets) {
+    return text(replace(accounts.lines().toList(), "reader", secrets.reader(), secrets.reader()));
   }
 
   private static List<String> replace(List<String> lines, String role, String old, String next) {
@@ -93,7 +99,8 @@ record SecretFiles(String keys, String accounts) {
   static List<Entry> tokens(JoinToken.Secrets secrets) {
     return List.of(
         new Entry(Credential.OPERATOR_FILE, secrets.operator() + "\n", Reader.OWNER),
-        new Entry(Credential.WORKER_FILE, secrets.worker() + "\n", Reader.WORKERS));
+        new Entry(Credential.WORKER_FILE, secrets.worker() + "\n", Reader.WORKERS),
+        new Entry(NodeSetup.READER_TOKEN, secrets.reader() + "\n", Reader.OWNER));
   }
 
   private static boolean isOf(String account, String token) {

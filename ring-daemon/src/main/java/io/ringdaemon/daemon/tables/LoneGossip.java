@@ -29,6 +29,18 @@ public record LoneGossip(NodeContext node, Collection<RingRuntime> rings) implem
   private static final String ACTION =
       "Give all hosts memberlist.join_through_store: true, or memberlist.join_members: see docs/peers.md. If the other daemons are gone for good, forget them.";
 
+  /** Also refuses the leader's hooks of such rings. On the loop, before the rings start. */
+  public static LoneGossip start(NodeContext node, Collection<RingRuntime> rings) {
+    LoneGossip lone = new LoneGossip(node, rings);
+    List<RingMember> stored = lone.in(Store.ETCD, Store.CONSUL, Store.MULTI).toList();
+    for (RingRuntime ring : rings) {
+      if (!stored.isEmpty() && !stored.contains(ring.member())) {
+        ring.refuseHooksWhile(() -> lone.refusal(ring.member()).isPresent(), stored);
+      }
+    }
+    return lone;
+  }
+
   /** Why {@code ring} grants nothing, and what to do; empty if it may. */
   public Optional<String> refusal(RingMember ring) {
     if (ring.majority().isPresent()) {
@@ -117,7 +129,7 @@ public record LoneGossip(NodeContext node, Collection<RingRuntime> rings) implem
                     Finding.Level.WARNING,
                     "no seeds",
                     cause,
-                    "Each host would lead it alone, so its pools, elections, jobs, locks and \"lead\" are refused.",
+                    "Each host would lead it alone, so its pools, elections, jobs, locks, leader's hooks and \"lead\" are refused.",
                     ACTION))
             .toList();
     return problems.isEmpty()

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.elections;
 
+import io.ringdaemon.feature.workers.Terms;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.daemon.config.PoolsConfig;
@@ -39,33 +40,40 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Elections among the processes of applications (docs/leader.md). Each is a pool of one item. */
 public final class ApplicationElections implements Feature, SnapshotSource {
   private record PromotionJson(String election, String promotedId) {}
 
   private final PoolRing.Source source;
+  private final Function<String, Optional<Ring>> rings;
   private final String self;
   private final WorkerApi candidates;
   private final ElectionPages pages;
 
   ApplicationElections(
       PoolRing.Source source,
+      Function<String, Optional<Ring>> rings,
       String self,
       Supplier<String> host,
       Executor answers,
       PoolsConfig config) {
     this.source = source;
+    this.rings = rings;
     this.self = self;
     this.candidates = new WorkerApi(new Candidates(), source, self, host, answers, config);
-    this.pages = new ElectionPages(source, this::elections);
+    this.pages = new ElectionPages(source, this::elections, this::problems);
   }
 
-  public static Feature of(NodeContext node, PoolRing.Source source) {
+  /** {@code rings}: the rings of applications, by name. */
+  public static Feature of(
+      NodeContext node, PoolRing.Source source, Function<String, Optional<Ring>> rings) {
     return new ApplicationElections(
-        source, node.self().name(), node::host, node.answers(), node.config().pools());
+        source, rings, node.self().name(), node::host, node.answers(), node.config().pools());
   }
 
   private PoolRing ring() {
@@ -82,6 +90,14 @@ public final class ApplicationElections implements Feature, SnapshotSource {
         .toList();
   }
 
+  private List<Finding> problems(ApplicationElection election) {
+    Optional<Finding> missingTasks =
+        rings
+            .apply(election.name())
+            .flatMap(it -> MissingTasks.of(election, it, Terms.of(ring(), election.view()).now()));
+    return Stream.concat(election.problem().stream(), missingTasks.stream()).toList();
+  }
+
   private String strength() {
     return source.shown().map(PoolRing::strength).orElse("advisory");
   }
@@ -96,7 +112,7 @@ public final class ApplicationElections implements Feature, SnapshotSource {
     List<ApplicationElection> own =
         elections().stream().filter(it -> mayUse.test(it.name())).toList();
     List<Finding> found = new ArrayList<>();
-    own.forEach(it -> it.problem().ifPresent(found::add));
+    own.forEach(it -> found.addAll(problems(it)));
     Finding.inventory("elections", own.stream().map(ApplicationElection::name).toList())
         .ifPresent(found::add);
     return found;

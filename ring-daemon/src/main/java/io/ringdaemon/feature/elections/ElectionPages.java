@@ -21,6 +21,7 @@ import io.ringdaemon.web.page.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The card and the page of all elections, and the page of one. */
@@ -47,8 +48,13 @@ final class ElectionPages {
 
   private final PoolRing.Source source;
   private final Supplier<List<ApplicationElection>> elections;
+  private final Function<ApplicationElection, List<Finding>> problemsOf;
 
-  ElectionPages(PoolRing.Source source, Supplier<List<ApplicationElection>> elections) {
+  ElectionPages(
+      PoolRing.Source source,
+      Supplier<List<ApplicationElection>> elections,
+      Function<ApplicationElection, List<Finding>> problemsOf) {
+    this.problemsOf = problemsOf;
     this.source = source;
     this.elections = elections;
   }
@@ -69,7 +75,7 @@ final class ElectionPages {
     if (isStalled() || all.stream().anyMatch(it -> !it.candidates().isEmpty())) {
       problems.addAll(RingProblems.of(ring()));
     }
-    all.forEach(it -> it.problem().ifPresent(problems::add));
+    all.forEach(it -> problems.addAll(problemsOf.apply(it)));
     all.forEach(it -> it.view().sharedName(PoolKind.ELECTION).ifPresent(problems::add));
     return WITHOUT_PROBLEMS.withProblems(problems).withCard(() -> card(all));
   }
@@ -159,7 +165,9 @@ final class ElectionPages {
                         .or(() -> lastTerm(it).map(term -> term.cause().word()))
                         .orElse(""))
             .number("Candidates", it -> it.candidates().size())
-            .warnIf(it -> it.problem().isPresent());
+            .warnIf(it ->
+                problemsOf.apply(it).stream()
+                    .anyMatch(found -> found.level() != Finding.Level.NOTICE));
     Feature.Summary summary = summary(all);
     return new FeaturePage(
         summary,

@@ -2,16 +2,23 @@ package io.ringdaemon.daemon.assembly;
 
 import static io.ringdaemon.daemon.assembly.ReleasedDataTest.assertContains;
 import static io.ringdaemon.daemon.assembly.ReleasedDataTest.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.daemon.cli.Outcome;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.util.HexFormat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -57,6 +64,24 @@ final class ReleasedSetupTest {
     eventually(() ->
         assertThat(hosts.ask("GET", "/api/v1/rings/default", 200).findValuesAsString("id"))
             .contains("one", "three"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "operator token ci 0123456789abcdef\n"})
+  void aRepeatedInitAddsTheReadersTokenAndKeepsOwnAccounts(String own) throws Exception {
+    Path accounts = folder.resolve("one/http.auth");
+    Files.writeString(accounts, own, StandardOpenOption.APPEND);
+    String dir = "--dir=" + folder.resolve("one");
+
+    assertThat(Outcome.of("init", "--keep", dir).code()).isZero();
+
+    assertThat(Outcome.of("init", "--keep", dir).out()).contains("Nothing has changed");
+    String token = Files.readString(folder.resolve("one/reader.token")).strip();
+    byte[] digest = MessageDigest.getInstance("SHA-256").digest(token.getBytes(UTF_8));
+    assertThat(accounts)
+        .content()
+        .contains(own)
+        .containsOnlyOnce("reader token reader sha256:" + HexFormat.of().formatHex(digest));
   }
 
   @Test

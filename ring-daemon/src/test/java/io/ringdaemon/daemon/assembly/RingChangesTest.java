@@ -248,10 +248,16 @@ class RingChangesTest {
       String stored =
           "stored: {tokens_observe_period: 0s, kvstore: {store: etcd, etcd: {endpoints: ['%s']}}}"
               .formatted(etcd.endpoint());
-      Host first = new Host().start(DEFAULT, stored);
+      Path calls = Files.createFile(folder.resolve("calls"));
+      String hook = "[{command: [sh, -c, 'echo $LEADER_ID $LEADER_EVENT >>%s']}]".formatted(calls);
+      String hooked =
+          "default: {tokens_observe_period: 0s, leader_election: {on_leader_start: %1$s, on_leader_stop: %1$s}}"
+              .formatted(hook);
+      Host first = new Host().start(hooked, stored);
       first.createAll();
+      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> Files.size(calls) > 0);
 
-      Host second = new Host().start(DEFAULT, stored);
+      Host second = new Host().start(hooked, stored);
       String cause = "the ring stored shows other daemons: host-0";
       assertThat(second.ask("POST", JOB, "")).startsWith("404").contains(cause);
       awaitRefusal(() -> second.ask("PUT", POOL, LIST), "503", cause);
@@ -262,6 +268,10 @@ class RingChangesTest {
       assertThat(second.ask("POST", "/api/v1/rings/default/leader/lease?holder=a", ""))
           .contains(cause);
       assertThat(second.health()).contains(cause, "join_members", "join_through_store");
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> second.hasLeader("default") && Files.readString(calls).endsWith("stop\n"));
+      assertThat(calls).content().contains("host-0 start").doesNotContain("host-1");
 
       second.seeds = List.of(first);
       second.wipe().start(DEFAULT, stored).assertAllAreKnown();

@@ -259,7 +259,7 @@ class ExamplesIT {
     Files.writeString(
         home(1).resolve("prometheus.yml"),
         withPaths(1, "global: {scrape_interval: 1s}\n" + local + remote + shared));
-    succeeds(1, "cat ../host-*/etc/http.pem > ring-ca.pem && cp etc/worker.token ring-token");
+    succeeds(1, "cat ../host-*/etc/http.pem > ring-ca.pem && cp etc/reader.token ring-token");
     Process prometheus =
         start(1, "exec prometheus --config.file=prometheus.yml --storage.tsdb.path=samples");
 

@@ -24,6 +24,7 @@ class NodeSetupTest {
             tuple("gossip.keys", Reader.DAEMON),
             tuple("http.auth", Reader.DAEMON),
             tuple("operator.token", Reader.OWNER),
+            tuple("reader.token", Reader.OWNER),
             tuple("worker.token", Reader.WORKERS));
   }
 

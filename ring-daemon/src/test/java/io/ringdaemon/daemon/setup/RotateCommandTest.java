@@ -47,7 +47,9 @@ class RotateCommandTest {
 
   private static String[] accounts(JoinToken token) {
     return new String[] {
-      SetupFiles.sha256(token.secrets().operator()), SetupFiles.sha256(token.secrets().worker())
+      SetupFiles.sha256(token.secrets().operator()),
+      SetupFiles.sha256(token.secrets().worker()),
+      SetupFiles.sha256(token.secrets().reader())
     };
   }
 
@@ -71,6 +73,7 @@ class RotateCommandTest {
     finish();
 
     assertThat(dir.resolve("gossip.keys")).hasContent(fresh.secrets().key());
+    assertThat(dir.resolve("reader.token")).hasContent(fresh.secrets().reader());
     assertThat(accounts)
         .content()
         .contains(accounts(fresh))

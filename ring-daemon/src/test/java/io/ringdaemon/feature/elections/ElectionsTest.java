@@ -1,11 +1,13 @@
 package io.ringdaemon.feature.elections;
 
+import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ringdaemon.client.Candidate;
 import io.ringdaemon.client.LeaderTask;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.Views;
 import io.ringdaemon.web.http.Accounts;
@@ -13,6 +15,7 @@ import io.ringdaemon.whole.LoneDaemon;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Routes, the page and the Java candidate, with the real rules on one node. */
 class ElectionsTest {
@@ -30,6 +34,7 @@ class ElectionsTest {
   private static final LeaderTask UNTIL_INTERRUPTED = term -> new CountDownLatch(1).await();
 
   private final LoneDaemon node = new LoneDaemon();
+  private final Map<String, Long> seen = new TreeMap<>(); // by the candidates of join()
   private Site site;
 
   @BeforeEach
@@ -149,6 +154,53 @@ class ElectionsTest {
         assertThat(second.problem()).isEmpty();
       }
     }
+  }
+
+  /** Registers an instance of the ring shop, and makes it a candidate. */
+  private void join(String id, String tasks) {
+    String registration =
+        "{\"incarnation\": \"a\", \"port\": 9, \"ttl\": \"10m\", \"state\": \"ACTIVE\", \"labels\": {\"leader-tasks\": \"%s\"}}";
+    Map<String, String> json = Map.of("content-type", "application/json");
+    String path = "/api/v1/rings/shop/registrations/" + id;
+    assertThat(site.ask("PUT", path, json, registration.formatted(tasks)).status()).isEqualTo(200);
+    seen.put(id, 0L);
+    renewFor(6);
+  }
+
+  private void renewFor(int seconds) {
+    String renewal = "{\"incarnation\": \"a\", \"seen\": %d, \"instance\": \"%s\"}";
+    for (int second = 0; second < seconds; second++) {
+      seen.replaceAll((id, version) -> {
+        String path = "/api/v1/elections/shop/candidates/" + id;
+        String answer = site.postJson(path, renewal.formatted(version, id)).body();
+        return JsonMapper.shared().readTree(answer).path("version").asLong();
+      });
+      long end = node.world.nanoTime() + Duration.ofSeconds(1).toNanos();
+      node.runUntil(() -> node.world.nanoTime() >= end);
+    }
+  }
+
+  private List<Finding> findings() {
+    return node.features().stream()
+        .filter(ApplicationElections.class::isInstance)
+        .flatMap(it -> it.summary().orElseThrow().problems().stream())
+        .toList();
+  }
+
+  @Test
+  @Tag("slow")
+  void aLeaderThatLacksATaskOfAnotherCandidateIsANoticeAndThenAWarning() {
+    join("old", "billing");
+    join("idle", "(none)");
+    assertThat(site.get("/api/v1/elections/shop").body()).contains("\"healthy\"");
+    assertThat(findings()).isEmpty();
+
+    join("new", "billing,outbox");
+    assertThat(findings()).extracting(Finding::level).containsExactly(Finding.Level.NOTICE);
+    assertThat(health()).contains("shop, old, lacks these tasks: outbox.", "have them: new.");
+
+    renewFor(60);
+    assertThat(findings()).extracting(Finding::level).containsExactly(Finding.Level.WARNING);
   }
 
   @Test

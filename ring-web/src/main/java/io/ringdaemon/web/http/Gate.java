@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  * Authorization: Bearer TOKEN}, as the password of {@code Basic}, or in one of {@link
  * #TOKEN_HEADERS}. Consul's API also accepts it as {@code ?token=}.
  *
- * <p>Without accounts, {@link LocalRights} says what the client's user may do.
+ * <p>Without accounts, {@link LocalRights} says what the client's user may do. A request that a
+ * proxy has forwarded may only read, because the connection's user is then the proxy's.
  *
  * <p>If a port serves plain HTTP beside HTTPS, no credential has to cross the network unencrypted:
  * other hosts get only the open routes that way, and metrics if those need no credential. Clients
@@ -40,6 +41,16 @@ public final class Gate {
 
   /** Headers that contain just a token, for clients that don't send {@code Authorization}. */
   private static final List<String> TOKEN_HEADERS = List.of("X-Consul-Token");
+
+  /** Headers that proxies add to a request. */
+  private static final List<String> PROXY_HEADERS =
+      List.of(
+          "Forwarded",
+          "Via",
+          "X-Forwarded-For",
+          "X-Forwarded-Host",
+          "X-Forwarded-Proto",
+          "X-Real-IP");
 
   private static final int MAX_PENDING_REFUSALS = 1000;
   private static final long DELAY_MILLIS = 500;
@@ -85,10 +96,7 @@ public final class Gate {
       return CompletableFuture.completedFuture(Identity.ANONYMOUS);
     }
     if (!current.needed()) {
-      return roleMatters && localRights.isPresent()
-          ? caller.socket().user(localRights.get())
-          : CompletableFuture.completedFuture(
-              localRights.isEmpty() ? Identity.ANYBODY : Identity.ANONYMOUS);
+      return withoutAccounts(request, roleMatters);
     }
     boolean anonymousMayRead = current.anonymousMayRead() || caller.isLocalReader();
     if (access == Access.OPEN) {
@@ -119,6 +127,18 @@ public final class Gate {
     return CompletableFuture.completedFuture(identity.get());
   }
 
+  private CompletionStage<Identity> withoutAccounts(Request request, boolean roleMatters) {
+    if (localRights.isEmpty()) {
+      return CompletableFuture.completedFuture(Identity.ANYBODY);
+    }
+    if (!roleMatters) {
+      return CompletableFuture.completedFuture(Identity.NOT_ASKED);
+    }
+    return PROXY_HEADERS.stream().anyMatch(it -> request.header(it).isPresent())
+        ? CompletableFuture.completedFuture(Identity.FORWARDED)
+        : request.caller().socket().user(localRights.get());
+  }
+
   /** Prometheus finds pods by annotations that can't give it a certificate. */
   private static boolean isOpenScrape(Request request, Accounts current) {
     return request.path().equals("/metrics")
@@ -147,7 +167,7 @@ public final class Gate {
     counter("role").increment();
     if (!identity.authenticated()) {
       request.caller().socket().forgetUser();
-      if (access == Access.WORK) {
+      if (access == Access.WORK && !identity.equals(Identity.FORWARDED)) {
         localRights.ifPresent(it -> it.onRefusedWork(identity));
       }
       throw refusalOfUser(identity);
@@ -165,15 +185,10 @@ public final class Gate {
   }
 
   private static HttpProblem refusalOfUser(Identity user) {
-    String way =
-        user.role() == Role.READER
-            ? "may only read. For jobs, locks and other work, add it to the group ring-daemon-workers: \"usermod -aG ring-daemon-workers %s\"."
-                .formatted(user.name())
-            : "may only work, as all members of the group ring-daemon-workers.";
     return new HttpProblem(
             403,
-            "The user %s %s Other changes need root, or the daemon's user. To let every user of this host do everything, set server.allow_insecure: true."
-                .formatted(user.name(), way))
+            user.whyRefused().orElse("This client may only read.")
+                + " To let every user of this host do everything, set server.allow_insecure: true.")
         .ofType("role-required")
         .with("user", user.name());
   }
@@ -181,7 +196,7 @@ public final class Gate {
   /** What a browser gets that isn't an operator's, if its user wants to make changes. */
   public static HttpProblem signInRequired(Request request) {
     Identity identity = request.caller().identity();
-    return identity.authenticated() || identity.equals(Identity.ANONYMOUS)
+    return identity.whyRefused().isEmpty()
         ? challenge("Changes need an operator's token.")
         : refusalOfUser(identity);
   }

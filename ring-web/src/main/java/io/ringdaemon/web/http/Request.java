@@ -157,6 +157,11 @@ public record Request(
     return Access.CHANGE.allows(caller.identity().role());
   }
 
+  /** False if the daemon has no accounts, and judges the caller by its user. */
+  public boolean maySignIn() {
+    return caller.identity().whyRefused().isEmpty();
+  }
+
   /** The caller's account, as {@code alice (operator)}; empty if it sent no credential. */
   public String account() {
     Identity identity = caller.identity();

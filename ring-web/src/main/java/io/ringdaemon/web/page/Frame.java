@@ -126,7 +126,10 @@ public record Frame(
         Paths.watch(""),
         PageStream.mark(data.snapshot()),
         Assets.INSTANCE,
-        new Visitor(Wording.shown(data.account()), data.mayChange(), !data.mayChange()));
+        new Visitor(
+            Wording.shown(data.account()),
+            data.mayChange(),
+            !data.mayChange() && data.maySignIn()));
   }
 
   /** With a badge for the problems of the features that have this page. */

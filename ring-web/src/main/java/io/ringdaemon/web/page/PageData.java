@@ -33,6 +33,7 @@ import java.util.Set;
  *
  * @param verdicts by the name of the ring
  * @param mayChange whether the reader of the page is an operator
+ * @param maySignIn whether there are accounts with which a reader could become an operator
  * @param account of that reader; empty if not signed in
  * @param root the way from the page to {@code /}
  * @param limited whether the reader's account has prefixes, so that it may only see the manual
@@ -41,6 +42,7 @@ record PageData(
     Snapshot snapshot,
     Map<String, Verdict> verdicts,
     boolean mayChange,
+    boolean maySignIn,
     String account,
     String root,
     boolean limited) {
@@ -51,6 +53,7 @@ record PageData(
         snapshot,
         verdicts,
         request.mayChange(),
+        request.maySignIn(),
         request.account(),
         request.root(),
         request.isLimited());
