@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 
 import io.ringdaemon.client.internal.SocketOwners;
 import io.ringdaemon.collect.BoundedMap;
-import io.ringdaemon.daemon.assembly.WorkersGroup.Membership;
 import io.ringdaemon.daemon.local.PeerUsers;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
@@ -105,17 +104,17 @@ final class LocalUsers implements LocalRights, Feature {
         .thenApply(membership -> identity(user, name, membership));
   }
 
-  private CompletionStage<Membership> askDirectory(long user) {
+  private CompletionStage<WorkersGroup.Membership> askDirectory(long user) {
     if (!directoryQuestions.tryAcquire()) {
-      return completedStage(Membership.OUTSIDER);
+      return completedStage(WorkersGroup.Membership.OUTSIDER);
     }
     return CompletableFuture.supplyAsync(() -> group.inDirectory(user), peers.directoryThread())
         .whenComplete((membership, failure) -> directoryQuestions.release());
   }
 
-  private Identity identity(long user, String name, Membership membership) {
+  private Identity identity(long user, String name, WorkersGroup.Membership membership) {
     String otherChanges = "Other changes need root, or the daemon's user.";
-    if (membership == Membership.MEMBER) {
+    if (membership == WorkersGroup.Membership.MEMBER) {
       onAdmitted(name);
       return Identity.ofUser(
           name,
@@ -124,7 +123,9 @@ final class LocalUsers implements LocalRights, Feature {
               .formatted(name, WORKERS, otherChanges));
     }
     String create =
-        membership == Membership.NO_GROUP ? "groupadd --system " + WORKERS + " && " : "";
+        membership == WorkersGroup.Membership.NO_GROUP
+            ? "groupadd --system " + WORKERS + " && "
+            : "";
     String add =
         group.nameOf(user).isPresent()
             ? "\"%susermod -aG %s %s\"".formatted(create, WORKERS, name)

@@ -1,6 +1,5 @@
 package io.ringdaemon.feature.elections;
 
-import io.ringdaemon.feature.workers.Terms;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.daemon.config.PoolsConfig;
@@ -10,6 +9,7 @@ import io.ringdaemon.feature.workers.EventsJson;
 import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.PoolWork;
+import io.ringdaemon.feature.workers.Terms;
 import io.ringdaemon.feature.workers.WorkerApi;
 import io.ringdaemon.pool.Holder;
 import io.ringdaemon.pool.Pool;
