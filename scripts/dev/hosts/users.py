@@ -95,6 +95,7 @@ def check_roles() -> None:
         check(0 < refusal.find("ring-daemon-workers") < refusal.find("server.allow_insecure"), f"{words} is refused, with what to do")
     check("ring-daemon-workers" in curl(STRANGER, "/sign-in"), "so is a stranger's browser")
     check("may only read: guest" in run(STRANGER, PROGRAM, "status"), "status names the user whose work is refused")
+    check('"code":"work_refused","level":"notice"' in curl(0, "/api/v1/health"), "one refused command is only a notice")
     Path("/etc/group").write_text("root:x:0:\n")
     check("groupadd --system ring-daemon-workers && usermod" in curl(STRANGER, "/sign-in"), "without the group, the advice creates it")
     Path("/etc/group").write_text(f"root:x:0:\nring-daemon-workers:x:{STRANGER}:app\n")

@@ -135,6 +135,7 @@ class InitIT {
     assertThat(dir(1)).doesNotExist();
 
     start(1, init(1, "host-1", token, "--join"));
+    await(() -> ask(1, "worker", "members").out().contains("host-0"));
     assertThat(init(1, "host-0", token, "--join").err()).contains("already has the name host-0");
     start(2, init(2, "host-2", withoutVoters(token), "--join", "--witness"));
 
