@@ -6,6 +6,7 @@ import io.ringdaemon.client.WorkerSession.Action;
 import io.ringdaemon.client.WorkerSession.Request;
 import io.ringdaemon.client.internal.LeaseLapsedException;
 import io.ringdaemon.client.internal.RefusedException;
+import io.ringdaemon.client.internal.TaskInterrupt;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.Passwords;
 import java.io.IOException;
@@ -56,7 +57,7 @@ final class WorkerLoop {
       Optional<List<?>> items,
       Eligibility eligibility,
       Stop stop,
-      ProofConnection.Mode proof) {}
+      boolean quickFailover) {}
 
   /** Whether a worker takes items at the moment. Through a fallback, both must be true. */
   record Eligibility(BooleanSupplier always, BooleanSupplier throughFallback) {
@@ -76,7 +77,7 @@ final class WorkerLoop {
   }
 
   /** A call of the task that hasn't returned. */
-  private record Call(Item item, Thread thread) {}
+  private record Call(Item item, Thread thread, TaskInterrupt interrupt) {}
 
   private final Settings settings;
   private final PoolRoutes routes;
@@ -107,7 +108,7 @@ final class WorkerLoop {
     this.settings = settings;
     this.routes = routes;
     this.task = task;
-    this.proof = new ProofConnection(settings.proof);
+    this.proof = new ProofConnection(settings.quickFailover);
     this.log = (level, text) -> log.accept(level, Passwords.masked(text));
     byte[] random = new byte[12];
     new SecureRandom().nextBytes(random);
@@ -260,7 +261,7 @@ final class WorkerLoop {
   private void stop(Call call) {
     call.item.stop();
     if (settings.stop == Stop.AT_ONCE) {
-      call.thread.interrupt();
+      call.interrupt.send(call.thread);
     }
   }
 
@@ -276,15 +277,17 @@ final class WorkerLoop {
 
   /** Each call has a thread of its own, so that a late interrupt can't hit another call. */
   private void start(Item item) {
+    TaskInterrupt interrupt = new TaskInterrupt();
     Thread thread =
         daemonThread(
             () -> {
-              Runnable returned = call(item);
+              Runnable returned = call(item, interrupt);
               item.stop();
+              interrupt.awaitLeftWork(settings.stopTime);
               events.add(returned);
             },
             "ring-worker-item");
-    running.put(item.name(), new Call(item, thread));
+    running.put(item.name(), new Call(item, thread, interrupt));
     thread.start();
   }
 
@@ -305,12 +308,13 @@ final class WorkerLoop {
   }
 
   /** Runs the task, and returns the event of its end. */
-  private Runnable call(Item item) {
+  private Runnable call(Item item, TaskInterrupt interrupt) {
     try {
       task.run(item);
     } catch (LeaseLapsedException lapsed) {
       return () -> onLapsed(item.name());
     } catch (Throwable failure) { // an Error too, or the item would be held without any work
+      interrupt.onFailure(failure);
       if (!item.wasStoppedBy(failure)) {
         String why =
             Optional.ofNullable(failure.getMessage())

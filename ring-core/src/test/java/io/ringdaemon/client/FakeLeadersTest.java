@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The fakes for elections. Those of a fake ring are the real candidates. */
@@ -59,6 +62,27 @@ class FakeLeadersTest {
     try (FakeElection election = new FakeElection(broken)) {
       election.elect();
       assertThatThrownBy(election::depose).hasRootCauseMessage("broken");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aTaskThatIsInterruptedWhileItWaitsForAnotherThreadKeepsItsTermForTheStopTime()
+      throws Exception {
+    var step = new CompletableFuture<Void>();
+    try (FakeRing ring = new FakeRing()) {
+      Registration me = ring.registration("a").register();
+      me.ready();
+      Candidate candidate =
+          me.lead(term -> {
+            events.add("starts");
+            step.get();
+          });
+      assertThat(next()).isEqualTo("starts");
+      long began = System.nanoTime();
+      candidate.close();
+      assertThat(Duration.ofNanos(System.nanoTime() - began))
+          .isGreaterThan(Duration.ofMillis(1900));
     }
   }
 

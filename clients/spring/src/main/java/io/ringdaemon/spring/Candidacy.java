@@ -3,6 +3,7 @@ package io.ringdaemon.spring;
 import io.ringdaemon.client.LeaderTask;
 import io.ringdaemon.client.Registration;
 import io.ringdaemon.client.Term;
+import io.ringdaemon.client.internal.LeaderTaskLabel;
 import io.ringdaemon.text.Failures;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,6 +40,7 @@ final class Candidacy implements DisposableBean {
   private static final Duration STEP_TIME = Duration.ofSeconds(1);
 
   private final ApplicationContext context;
+  private final boolean quickFailover;
 
   /** The registration, from joining until it becomes a candidate or leaves. */
   private final AtomicReference<@Nullable Registration> waiting = new AtomicReference<>();
@@ -50,8 +52,9 @@ final class Candidacy implements DisposableBean {
   private volatile boolean candidate;
   private volatile Optional<TermWork> latest = Optional.empty();
 
-  Candidacy(ApplicationContext context) {
+  Candidacy(ApplicationContext context, boolean quickFailover) {
     this.context = context;
+    this.quickFailover = quickFailover;
   }
 
   /** A lazy bean can ask for this after the application has joined. */
@@ -85,6 +88,20 @@ final class Candidacy implements DisposableBean {
           }
         });
     tasks = found;
+  }
+
+  /**
+   * The value of {@link LeaderTaskLabel}, by which the daemons notice a leader that lacks a task.
+   * Empty for an application that stays out of the election. A lazy one may join it later.
+   */
+  Optional<String> taskLabel() {
+    boolean isLazy =
+        context
+            .getEnvironment()
+            .getProperty("spring.main.lazy-initialization", Boolean.class, false);
+    return !tasks.isEmpty() || hasListener() || leadershipInUse || isLazy
+        ? Optional.of(LeaderTaskLabel.write(tasks.keySet()))
+        : Optional.empty();
   }
 
   void onJoined(Registration registration) {
@@ -132,7 +149,7 @@ final class Candidacy implements DisposableBean {
       return;
     }
     try {
-      registration.lead(this::lead);
+      registration.lead(this::lead, quickFailover);
       candidate = true;
     } catch (IOException | IllegalStateException e) {
       throw new SetupException(

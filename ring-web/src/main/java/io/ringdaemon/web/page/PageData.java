@@ -35,6 +35,7 @@ import java.util.Set;
  * @param snapshot its features' problems are judged already
  * @param verdicts by the name of the ring
  * @param mayChange whether the reader of the page is an operator
+ * @param maySignIn whether there are accounts with which a reader could become an operator
  * @param account of that reader; empty if not signed in
  * @param root the way from the page to {@code /}
  * @param limited whether the reader's account has prefixes, so that it may only see the manual
@@ -44,6 +45,7 @@ record PageData(
     Map<String, Verdict> verdicts,
     Judge judge,
     boolean mayChange,
+    boolean maySignIn,
     String account,
     String root,
     boolean limited) {
@@ -62,6 +64,7 @@ record PageData(
         verdicts,
         judge,
         request.mayChange(),
+        request.maySignIn(),
         request.account(),
         request.root(),
         request.isLimited());
