@@ -11,9 +11,33 @@ import java.util.Optional;
  *
  * @param since when this began, by this node's clock
  * @param detail the reason in words; empty if there is none
+ * @param cause what decisions need to know of the detail
  */
-public record Health(boolean healthy, Optional<Reason> reason, Instant since, String detail) {
-  static final String LEFT = " has left";
+public record Health(
+    boolean healthy, Optional<Reason> reason, Instant since, String detail, Cause cause) {
+  static final String HAS_LEFT = " has left";
+
+  /** Tells a planned absence from a failure with the same {@link Reason}. */
+  public enum Cause {
+    OTHER,
+    /** Its node has left gossip in order. */
+    LEFT,
+    /** Its host is drained. */
+    DRAINED;
+
+    /** Decodes an instance's {@code reason} in the HTTP API, which has no field for the cause. */
+    public static Cause parse(String detail) {
+      if (detail.equals(InstanceDesc.Origin.DRAINED)) {
+        return DRAINED;
+      }
+      return detail.startsWith("its node") && detail.endsWith(HAS_LEFT) ? LEFT : OTHER;
+    }
+  }
+
+  /** For a health whose detail comes from the HTTP API, or is empty. See {@link Cause#parse}. */
+  public Health(boolean healthy, Optional<Reason> reason, Instant since, String detail) {
+    this(healthy, reason, since, detail, Cause.parse(detail));
+  }
 
   /** Why an instance is unhealthy or suspected. */
   public enum Reason {
@@ -43,7 +67,7 @@ public record Health(boolean healthy, Optional<Reason> reason, Instant since, St
 
   /** It is down because its node has left gossip in order. */
   public boolean hasLeft() {
-    return down() && detail.endsWith(LEFT);
+    return cause == Cause.LEFT;
   }
 
   /** Its daemon restarts, and it keeps its keys meanwhile. */
@@ -53,7 +77,7 @@ public record Health(boolean healthy, Optional<Reason> reason, Instant since, St
 
   /** Its host is drained, which counts as a failing check. */
   public boolean drained() {
-    return detail.equals(InstanceDesc.Origin.DRAINED);
+    return cause == Cause.DRAINED;
   }
 
   /** Healthy and not suspected. */

@@ -4,6 +4,7 @@ import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.Registrant;
 import io.ringdaemon.node.Liveness;
+import io.ringdaemon.ring.Health.Cause;
 import io.ringdaemon.token.Tokens;
 import java.time.Duration;
 import java.time.Instant;
@@ -304,13 +305,14 @@ final class HealthRule {
     String name = entry.origin().node().name();
     String its = name.equals(entry.id()) ? "its node" : "its node " + name;
     return switch (reason) {
-      case DEAD ->
-          entry.origin().restart().isPresent()
-              ? unhealthy(reason, now, "its daemon didn't return from a restart")
-              : unhealthy(
-                  reason,
-                  node.since(),
-                  its + (node.state() == Liveness.State.DEAD ? " stopped answering" : Health.LEFT));
+      case DEAD -> {
+        if (entry.origin().restart().isPresent()) {
+          yield unhealthy(reason, now, "its daemon didn't return from a restart", Cause.OTHER);
+        }
+        yield node.state() == Liveness.State.DEAD
+            ? unhealthy(reason, node.since(), its + " stopped answering", Cause.OTHER)
+            : unhealthy(reason, node.since(), its + Health.HAS_LEFT, Cause.LEFT);
+      }
       case RESTARTING -> suspected(reason, now, "its daemon is restarting");
       case CHECK -> failing(entry, now);
       case HEARTBEAT ->
@@ -319,7 +321,8 @@ final class HealthRule {
               now,
               liveness.replacesHeartbeats() && entry.origin().known()
                   ? "%s has not been seen for %d s".formatted(its, timeout / NANOS)
-                  : "no heartbeat for longer than %d s".formatted(timeout / NANOS));
+                  : "no heartbeat for longer than %d s".formatted(timeout / NANOS),
+              Cause.OTHER);
       case UNHEARD ->
           suspected(reason, now, "waiting for heartbeats, because this node may have missed some");
       case SUSPECTED -> suspected(reason, node.since(), its + " isn't answering");
@@ -328,20 +331,21 @@ final class HealthRule {
 
   private static Health failing(InstanceDesc entry, Instant since) {
     String check = entry.origin().failingCheck();
-    boolean isCheck =
-        !check.equals(InstanceDesc.Origin.DRAINED)
-            && entry.registrant().filter(Registrant::expired).isEmpty();
+    if (entry.origin().drained()) {
+      return unhealthy(Health.Reason.CHECK, since, check, Cause.DRAINED);
+    }
+    boolean isCheck = entry.registrant().filter(Registrant::expired).isEmpty();
     String detail = isCheck ? "its check fails: " + check : check;
-    return unhealthy(Health.Reason.CHECK, since, detail);
+    return unhealthy(Health.Reason.CHECK, since, detail, Cause.OTHER);
   }
 
-  private static Health unhealthy(Health.Reason reason, Instant since, String detail) {
-    return new Health(false, Optional.of(reason), since, detail);
+  private static Health unhealthy(Health.Reason reason, Instant since, String detail, Cause cause) {
+    return new Health(false, Optional.of(reason), since, detail, cause);
   }
 
   /** A suspected instance still counts as healthy, and keeps its keys. */
   private static Health suspected(Health.Reason reason, Instant since, String detail) {
-    return new Health(true, Optional.of(reason), since, detail);
+    return new Health(true, Optional.of(reason), since, detail, Cause.OTHER);
   }
 
   private static boolean fresh(InstanceDesc entry, Note note, Instant now, long nanos) {

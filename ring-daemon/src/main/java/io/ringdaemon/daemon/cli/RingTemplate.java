@@ -9,7 +9,7 @@ import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.gossip.text.UnicodeText;
-import io.ringdaemon.model.InstanceDesc;
+import io.ringdaemon.ring.Health;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -138,7 +138,7 @@ final class RingTemplate {
     Set<String> leaving = new HashSet<>();
     for (JsonNode instance : ring.path("instances")) {
       if (Table.field(instance, "state").equals("LEAVING")
-          || Table.field(instance, "reason").equals(InstanceDesc.Origin.DRAINED)) {
+          || Health.Cause.parse(Table.field(instance, "reason")) == Health.Cause.DRAINED) {
         leaving.add(Table.field(instance, "id"));
       }
       if (Table.field(instance, "state").equals("ACTIVE")

@@ -7,7 +7,6 @@ import io.ringdaemon.election.Majority;
 import io.ringdaemon.feature.drain.DrainState.Drained;
 import io.ringdaemon.feature.drain.MovedWork.MaxRest;
 import io.ringdaemon.member.RingMember;
-import io.ringdaemon.model.InstanceDesc.Origin;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.Ring;
@@ -228,7 +227,7 @@ final class DrainWatch {
   private static Set<String> leaving(Ring ring) {
     return ring.instances().stream()
         .map(one -> one.desc().origin())
-        .filter(it -> it.restart().isPresent() || it.failingCheck().equals(Origin.DRAINED))
+        .filter(it -> it.restart().isPresent() || it.drained())
         .map(it -> it.node().name())
         .collect(Collectors.toSet());
   }
