@@ -135,6 +135,9 @@ public abstract class CommandCodec<C, T> {
         outcome,
         proto.getVersion(),
         proto.getWhy(),
-        outcome == Result.Outcome.DONE ? Optional.of(effect(proto)) : Optional.empty());
+        outcome == Result.Outcome.DONE ? Optional.of(effect(proto)) : Optional.empty(),
+        outcome == Result.Outcome.REFUSED
+            ? Result.Cause.parse(proto.getWhy())
+            : Result.Cause.OTHER);
   }
 }

@@ -54,9 +54,6 @@ import org.jspecify.annotations.Nullable;
  * #MAX_RESULTS} results.
  */
 public final class CommandProtocol<C extends Command, T> {
-  /** Why a command that only a leader may execute was refused. */
-  public static final String NO_LEADER = "nobody leads now";
-
   static final Duration RETRY_INTERVAL = Duration.ofMillis(300);
   static final Duration LEADER_TIMEOUT = Duration.ofSeconds(1);
   static final Duration WRITER_TIMEOUT = Duration.ofSeconds(2);
@@ -274,7 +271,7 @@ public final class CommandProtocol<C extends Command, T> {
     ClientRequest<C> pending = clientRequests.get(id);
     if (pending != null && !pending.outcomeUnknown) {
       clientRequests.remove(id);
-      todo.add(new Directive.Answer<>(id, Result.refused(view.version(), NO_LEADER)));
+      todo.add(new Directive.Answer<>(id, Result.noLeader(view.version())));
     }
   }
 

@@ -137,7 +137,7 @@ class CommandProtocolTest {
   private static final Request<Command> LOCK =
       new Request<>("lock", new Lock(), 0, List.of(), "test");
   private static final Directive<Command, Effect> NOBODY_LEADS =
-      new Directive.Answer<>("lock", Result.refused("v1", "nobody leads now"));
+      new Directive.Answer<>("lock", Result.noLeader("v1"));
 
   @Test
   void commandsThatNeedALeaderAreRefusedWithoutOne() {

@@ -8,7 +8,6 @@ import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.table.Attempts;
-import io.ringdaemon.table.DiskWait;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -97,7 +96,7 @@ final class EditAttempts extends Attempts<Result<JobResult>> {
       answer.complete(certain.get());
     } else if (mayBeMade()) {
       String cause =
-          result.outcome() == Result.Outcome.REFUSED && result.why().startsWith(DiskWait.UNWRITABLE)
+          result.cause() == Result.Cause.UNWRITABLE
               ? result.why()
               : "The answer of the leader or the store is missing";
       String why = Result.unknown("", cause).why();

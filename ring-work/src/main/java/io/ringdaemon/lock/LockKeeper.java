@@ -1,7 +1,6 @@
 package io.ringdaemon.lock;
 
 import io.ringdaemon.command.CommandForwarder;
-import io.ringdaemon.command.CommandProtocol;
 import io.ringdaemon.command.Request;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Leadership;
@@ -364,7 +363,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     return result.effect().isPresent()
         ? result
         : Result.refused(
-            "", result.why().equals(CommandProtocol.NO_LEADER) ? NO_LEADER : LEADERSHIP_LOST);
+            "", result.cause() == Result.Cause.NO_LEADER ? NO_LEADER : LEADERSHIP_LOST);
   }
 
   /** Makes an edit, and answers once it is on a disk. */
@@ -408,8 +407,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     return shared
         .<Result<R>>apply(state -> {
           if (mode() != Mode.ADVISORY) {
-            return SharedTable.Outcome.unchanged(
-                Result.refused("", CommandProtocol.NO_LEADER), state);
+            return SharedTable.Outcome.unchanged(Result.noLeader(""), state);
           }
           var outcome = rule.apply(state);
           return new SharedTable.Outcome<>(
@@ -418,7 +416,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
               outcome.changes(),
               outcome.transactions());
         })
-        .thenApply(done -> done.effect().orElseGet(() -> Result.refused("", done.why())));
+        .thenApply(done -> done.effect().orElseGet(done::asRefusal));
   }
 
   private CompletionStage<LockTable> publish(LockTable committed) {

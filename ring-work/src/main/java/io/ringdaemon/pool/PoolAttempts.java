@@ -7,7 +7,6 @@ import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.table.Attempts;
-import io.ringdaemon.table.DiskWait;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -84,7 +83,7 @@ final class PoolAttempts extends Attempts<PoolResult> {
   }
 
   private static PoolResult unknownAfter(PoolResult last) {
-    return last.getReason().contains(DiskWait.UNWRITABLE) && !last.getUnknown()
+    return Result.Cause.parse(last.getReason()) == Result.Cause.UNWRITABLE && !last.getUnknown()
         ? UNKNOWN.toBuilder()
             .setReason(
                 last.getReason()

@@ -133,8 +133,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
             begun
                 .effect()
                 .map(answer -> answer.thenApply(result -> Result.done("", result)))
-                .orElseGet(
-                    () -> CompletableFuture.completedFuture(Result.refused("", begun.why()))));
+                .orElseGet(() -> CompletableFuture.completedFuture(begun.asRefusal())));
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.ringdaemon.table;
 
-import io.ringdaemon.command.CommandProtocol;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.table.SharedTable.Outcome;
@@ -203,7 +202,10 @@ final class Batches<V extends EntryMap<?, V>> {
     Term current = term;
     Optional<String> stalled = writer.obstacle();
     if (current == null) {
-      return refusal(stalled.orElse(failure == null ? CommandProtocol.NO_LEADER : failure.why));
+      Optional<String> why = stalled.or(() -> Optional.ofNullable(failure).map(it -> it.why));
+      return why.isPresent()
+          ? refusal(why.get())
+          : CompletableFuture.completedFuture(Result.noLeader(""));
     }
     Outcome<V, R> outcome = rule.apply(new State<>(current.table, current.votedEpoch, executed));
     Result<R> result = Result.done("", outcome.result());

@@ -1,6 +1,7 @@
 package io.ringdaemon.table;
 
 import io.ringdaemon.command.Result;
+import io.ringdaemon.command.Result.Cause;
 import io.ringdaemon.text.Failures;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +21,6 @@ import java.util.function.Supplier;
  * @param tables all that a change may be spread over
  */
 public record DiskWait(List<? extends SharedTable<?>> tables) {
-  /** Begins the reason of each refusal. */
-  public static final String UNWRITABLE = "the leader can't write to its data_dir: ";
-
   /** For an edit, a lock or the start of a run: {@link #ifWritable}, then {@link #onceSaved}. */
   public <R> CompletionStage<Result<R>> confirm(Supplier<CompletionStage<Result<R>>> change) {
     return ifWritable(change).thenCompose(result -> onceSaved(result, this::sync));
@@ -37,7 +35,8 @@ public record DiskWait(List<? extends SharedTable<?>> tables) {
         .thenCompose(failure ->
             failure.isEmpty()
                 ? change.get()
-                : CompletableFuture.completedFuture(Result.refused("", failure.get())));
+                : CompletableFuture.completedFuture(
+                    Result.refused("", failure.get(), Cause.UNWRITABLE)));
   }
 
   /**
@@ -60,6 +59,7 @@ public record DiskWait(List<? extends SharedTable<?>> tables) {
                 .map(table -> table.sync().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
         .handle((saved, failure) ->
-            Optional.ofNullable(failure).map(it -> UNWRITABLE + Failures.message(it)));
+            Optional.ofNullable(failure)
+                .map(it -> Cause.UNWRITABLE.words() + Failures.message(it)));
   }
 }

@@ -1,6 +1,5 @@
 package io.ringdaemon.lock.internal;
 
-import io.ringdaemon.command.CommandProtocol;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.kv.EntryMap;
@@ -222,8 +221,7 @@ public final class StrongTable<V extends EntryMap<?, V>> {
     return shared
         .<Result<R>>apply(state -> {
           if (mode() != Mode.STRONG) {
-            return SharedTable.Outcome.unchanged(
-                Result.refused("", CommandProtocol.NO_LEADER), state);
+            return SharedTable.Outcome.unchanged(Result.noLeader(""), state);
           }
           Revision<V> last = state.table().latest().orElseThrow();
           var outcome =
@@ -237,7 +235,7 @@ public final class StrongTable<V extends EntryMap<?, V>> {
           ExecutedIds executed = last.executed().with(outcome.transactions().values());
           return write(state, result, true, outcome.table(), executed);
         })
-        .thenApply(done -> done.effect().orElseGet(() -> Result.refused("", done.why())));
+        .thenApply(done -> done.effect().orElseGet(done::asRefusal));
   }
 
   private <R> SharedTable.Outcome<Revisions<V>, R> write(
