@@ -15,6 +15,8 @@ import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
@@ -75,7 +77,10 @@ record DaemonErrors(DaemonUrl url) {
         .replaceAll(" *\\(.*\\)", "");
   }
 
-  /** Why TLS failed, with the next step. */
+  /**
+   * Why TLS failed, with the next step. The JDK has no type or code for a server without TLS, an
+   * alert or a wrong name, so those are recognized by its words, which follow the alert's name.
+   */
   static String tlsTrouble(SSLException failure) {
     String why = String.valueOf(failure.getMessage());
     if (why.contains("plaintext") || why.contains("Unsupported or unrecognized")) {
@@ -91,11 +96,12 @@ record DaemonErrors(DaemonUrl url) {
     if (Failures.hasCause(failure, CertificateNotYetValidException.class)) {
       return "the server's certificate isn't valid yet. This host's clock is probably wrong.";
     }
-    if (why.startsWith("No name matching") || why.startsWith("No subject alternative")) {
+    if (why.contains("No name matching") || why.contains("No subject alternative")) {
       return "the server's certificate is for another name or address. In the URL, use one that it"
           + " contains.";
     }
-    return why.startsWith("PKIX path")
+    return Failures.hasCause(failure, CertPathBuilderException.class)
+            || Failures.hasCause(failure, CertPathValidatorException.class)
         ? "the server's certificate isn't trusted. Use --ca-file=FILE with the CA that signed it."
         : "the server's certificate isn't trusted (" + why + "). Use --ca-file=FILE.";
   }

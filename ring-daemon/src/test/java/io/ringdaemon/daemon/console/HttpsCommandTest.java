@@ -158,7 +158,7 @@ class HttpsCommandTest {
 
     assertThat(run("rings", "--ca-file=" + theirs).err())
         .contains("certificate isn't trusted")
-        .contains("--ca-file=FILE");
+        .contains("--ca-file=FILE with the CA that signed it");
     assertThat(run("rings").code()).isEqualTo(3);
   }
 
@@ -167,8 +167,8 @@ class HttpsCommandTest {
     assertThat(runWith(ours.tlsFrom("-9d", "old"))).contains("certificate has expired");
     assertThat(runWith(ours.tlsFrom("+9d", "early"))).contains("isn't valid yet");
     // On the host itself, names in certificates aren't compared.
-    assertThat(DaemonErrors.tlsTrouble(new SSLException("No name matching ring.test found")))
-        .contains("for another name or address");
+    var wrongName = new SSLException("(certificate_unknown) No name matching ring.test found");
+    assertThat(DaemonErrors.tlsTrouble(wrongName)).contains("for another name or address");
   }
 
   /** What a command prints if the server has this certificate. */
