@@ -26,7 +26,10 @@ public record Answer(int status, JsonNode body, String index, String advice) {
     return !ok() && body.path("type").asString("").endsWith("/" + type);
   }
 
-  /** Whether the daemon has done nothing, because it is starting. Other 503s don't promise that. */
+  /**
+   * Whether the daemon has done nothing, because it is starting. Other 503s don't promise that.
+   * Until its routes are ready, a daemon's answer has no type, so only the detail tells.
+   */
   boolean starting() {
     return status == 503
         && (isProblem("starting")

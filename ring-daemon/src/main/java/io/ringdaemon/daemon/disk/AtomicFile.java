@@ -88,6 +88,7 @@ public final class AtomicFile {
     try (FileChannel names = FileChannel.open(folder, READ)) {
       names.force(true);
     } catch (IOException failure) {
+      // Java has no type or code for EINVAL, only the system's text.
       boolean impossible =
           failure instanceof AccessDeniedException
               || "Invalid argument".equals(failure.getMessage());

@@ -36,7 +36,10 @@ public final class FatalError {
     return false;
   }
 
-  /** Netty's OutOfDirectMemoryError, or the JDK's error of the same meaning. */
+  /**
+   * Netty's OutOfDirectMemoryError, or the JDK's error of the same meaning, which has no type of
+   * its own.
+   */
   private static boolean isDirectMemory(Throwable error) {
     String message = error.getMessage();
     return message != null

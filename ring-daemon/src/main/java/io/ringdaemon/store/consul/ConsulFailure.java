@@ -11,7 +11,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Converts failures of Consul to messages that say what to do. */
+/**
+ * Converts failures of Consul to messages that say what to do. Only this class reads their words:
+ * Consul has no codes beside the HTTP status, and the JDK none for a server without TLS.
+ */
 final class ConsulFailure {
   /** Why a transaction was rolled back, in the JSON of its answer. */
   private static final Pattern ROLLED_BACK =

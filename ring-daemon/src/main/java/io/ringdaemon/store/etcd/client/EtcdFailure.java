@@ -7,7 +7,10 @@ import io.ringdaemon.store.StoreException.Reason;
 import io.ringdaemon.store.etcd.EtcdConfig;
 import io.ringdaemon.text.Failures;
 
-/** Converts failures of etcd to messages that say what to do. */
+/**
+ * Converts failures of etcd to messages that say what to do. It reads their words where no code
+ * tells: several of etcd's errors share one, and etcd's grpc-proxy passes on none.
+ */
 final class EtcdFailure {
   private EtcdFailure() {}
 

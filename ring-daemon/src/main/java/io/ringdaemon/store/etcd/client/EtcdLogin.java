@@ -254,6 +254,7 @@ final class EtcdLogin implements ClientInterceptor {
     nextLoginAt = System.nanoTime();
   }
 
+  /** For errors that have no gRPC code of their own, or lose it in the grpc-proxy. */
   static boolean says(Status status, String words) {
     return String.valueOf(status.getDescription()).contains(words);
   }

@@ -8,7 +8,10 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Describes TLS failures and how to fix them. */
+/**
+ * Describes TLS failures and how to fix them. The JDK has no type or code for a closed connection,
+ * nor for an alert from the peer, so those are recognized by its words.
+ */
 public final class TlsFailures {
   private static final int MAX_CHAIN = 10;
   private static final int MAX_LENGTH = 100;
