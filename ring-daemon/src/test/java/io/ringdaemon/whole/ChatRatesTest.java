@@ -26,7 +26,7 @@ class ChatRatesTest {
   private static final String GOOGLE = "https://chat.googleapis.com/v1/spaces/A/messages";
   private static final String TEAMS = "https://flow.example/powerautomate/automations/direct/x";
   private static final String JSON = "http://192.0.2.99/events";
-  private static final HttpCall.Ended OK = new HttpCall.Ended("", false, "", "");
+  private static final HttpCall.Ended OK = new HttpCall.Ended("", 200, false, "", "");
   private static final List<String> JOBS =
       IntStream.range(0, 60).mapToObj("job-%02d"::formatted).toList();
 
@@ -116,7 +116,7 @@ class ChatRatesTest {
   @CsvSource({SLACK + ", 429, 65", JSON + ", 503, 1337"})
   void noHookCallsBeforeTheEndOfRetryAfter(String url, int status, int seconds) {
     start(url);
-    answer = new HttpCall.Ended("status " + status, false, Integer.toString(seconds), "");
+    answer = new HttpCall.Ended("status " + status, status, false, Integer.toString(seconds), "");
     fail(JOBS.subList(0, 1), ofSeconds(10));
     answer = OK;
     fail(JOBS.subList(1, 3), ofSeconds(1));
@@ -131,7 +131,7 @@ class ChatRatesTest {
   @Test
   void aDeletedWebhookOfDiscordIsLeftAlone() {
     start(DISCORD);
-    answer = new HttpCall.Ended("status 404", false, "", "Unknown Webhook");
+    answer = new HttpCall.Ended("status 404", 404, false, "", "Unknown Webhook");
     fail(JOBS.subList(0, 2), ofMinutes(5));
 
     assertThat(requests).hasSize(1);

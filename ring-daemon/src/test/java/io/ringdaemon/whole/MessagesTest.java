@@ -64,7 +64,8 @@ class MessagesTest {
     cluster.poster =
         (url, headers, json, limit) ->
             fails[0]
-                ? CompletableFuture.completedFuture(new HttpCall.Ended("status 503", false, "", ""))
+                ? CompletableFuture.completedFuture(
+                    new HttpCall.Ended("status 503", 503, false, "", ""))
                 : working.post(url, headers, json, limit);
     leader.stopForRestart();
     leader.start();

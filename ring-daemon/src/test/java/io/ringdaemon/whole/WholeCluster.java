@@ -55,7 +55,7 @@ public final class WholeCluster implements AutoCloseable {
   Poster poster =
       (url, headers, json, limit) -> {
         onMessage(json);
-        return CompletableFuture.completedFuture(new HttpCall.Ended("", false, "", ""));
+        return CompletableFuture.completedFuture(new HttpCall.Ended("", 200, false, "", ""));
       };
 
   private final List<String> settings;

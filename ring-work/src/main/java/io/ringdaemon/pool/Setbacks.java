@@ -149,7 +149,7 @@ final class Setbacks {
     History before = of(PoolKind.LEAD);
     put(PoolKind.LEAD, before.suspected(before.suspicion() + 1, secondsSince(lead, died)));
     if (of(PoolKind.LEAD).suspicion() >= LEADER_CRASHES) {
-      fail(PoolKind.LEAD, candidate, FailureReasons.LEADERS_CRASH);
+      fail(PoolKind.LEAD, candidate, FailureReasons.Cause.LEADERS_CRASH.text());
     }
   }
 
@@ -183,7 +183,7 @@ final class Setbacks {
                 .suspected(Suspicion.BLAMED.firstLevel(), history.lasted())
                 .ended(history.lasted())
                 .paused(pause, version, ""));
-        fail(item, worker, FailureReasons.CRASHES);
+        fail(item, worker, FailureReasons.Cause.CRASHES.text());
       } else if (i % 2 == 1) {
         // A crash during this pause clears the paused half. Without one, the paused half has the
         // cause, so it gets the higher level.
@@ -192,7 +192,7 @@ final class Setbacks {
             history
                 .suspected(Suspicion.SEARCHED.firstLevel() + 1, history.lasted())
                 .paused(DETECTION + 2 * history.lasted(), version, ""));
-        fail(item, worker, FailureReasons.SUSPECTED);
+        fail(item, worker, FailureReasons.Cause.SUSPECTED.text());
       } else {
         put(item, history.suspected(Suspicion.SEARCHED.firstLevel(), history.lasted()));
       }

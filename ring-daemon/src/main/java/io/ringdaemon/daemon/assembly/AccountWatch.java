@@ -47,6 +47,16 @@ final class AccountWatch {
           !accounts.needed() || accounts.anonymousMayRead() || server.httpBesideHttps());
     }
 
+    /** A message is "?" or "!", followed by these flags. */
+    private String encode() {
+      return (hasLimited ? " limited" : "") + (open ? " open" : "");
+    }
+
+    private static Report decode(String message) {
+      List<String> flags = List.of(message.split(" "));
+      return new Report(flags.contains("limited"), flags.contains("open"));
+    }
+
     private boolean separatesTeams() {
       return hasLimited && !open;
     }
@@ -104,15 +114,14 @@ final class AccountWatch {
   }
 
   private void send(NodeLife to, String kind) {
-    Report report = own.get();
-    String text = kind + (report.hasLimited ? " limited" : "") + (report.open ? " open" : "");
+    String text = kind + own.get().encode();
     courier.send(to, TOPIC, text.getBytes(StandardCharsets.US_ASCII));
   }
 
   private void received(NodeLife from, byte[] message) {
     String text = new String(message, StandardCharsets.US_ASCII);
     if (reports.size() <= Mesh.MAX_MEMBERS) {
-      reports.put(from, new Report(text.contains(" limited"), text.contains(" open")));
+      reports.put(from, Report.decode(text));
     }
     if (text.startsWith(QUESTION)) {
       send(from, "!");

@@ -120,7 +120,7 @@ final class Sender {
       return poster.post(request.url(), request.headers(), request.body(), limit);
     } catch (IllegalArgumentException unusable) {
       return CompletableFuture.completedFuture(
-          new HttpCall.Ended("its URL can't be used", false, "", ""));
+          HttpCall.Ended.withoutResponse("its URL can't be used", false));
     }
   }
 

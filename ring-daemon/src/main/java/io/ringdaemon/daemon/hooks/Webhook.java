@@ -201,8 +201,7 @@ record Webhook(Optional<Chat> chat, HttpUrl url, String body) {
       return new Result(Result.Kind.OK, "");
     }
     // Discord restricts clients that keep calling a webhook that was deleted.
-    boolean isDeleted =
-        chat.filter(Chat::isDiscord).isPresent() && answer.failure().endsWith("status 404");
+    boolean isDeleted = chat.filter(Chat::isDiscord).isPresent() && answer.status() == 404;
     Duration asked = RetryAfter.parse(answer.retryAfter(), now);
     return new Result(
         answer.timedOut() ? Result.Kind.TIMEOUT : Result.Kind.FAILED,

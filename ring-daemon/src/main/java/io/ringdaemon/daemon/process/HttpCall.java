@@ -39,11 +39,17 @@ public final class HttpCall {
    * How a request has ended.
    *
    * @param failure what went wrong; empty if it succeeded
+   * @param status of the response; 0 without one
    * @param timedOut there was no complete response in time
    * @param retryAfter the response's header; empty without one. See {@link RetryAfter}
    * @param body the first 8 KiB of the response. It may have secrets and control characters
    */
-  public record Ended(String failure, boolean timedOut, String retryAfter, String body) {}
+  public record Ended(
+      String failure, int status, boolean timedOut, String retryAfter, String body) {
+    public static Ended withoutResponse(String failure, boolean timedOut) {
+      return new Ended(failure, 0, timedOut, "", "");
+    }
+  }
 
   private HttpCall() {}
 
@@ -65,7 +71,7 @@ public final class HttpCall {
       proxy = url.hasUnderscore() ? Optional.empty() : PROXY.of(url.uri());
     } catch (IllegalArgumentException unusable) {
       return CompletableFuture.completedFuture(
-          new Ended(Failures.message(unusable), false, "", ""));
+          Ended.withoutResponse(Failures.message(unusable), false));
     }
     if (proxy.isEmpty()) {
       return send(url, request, limit);
@@ -93,13 +99,14 @@ public final class HttpCall {
               if (thrown == null) {
                 return new Ended(
                     got.statusCode() / 100 == 2 ? "" : route + "status " + got.statusCode(),
+                    got.statusCode(),
                     false,
                     got.headers().firstValue("Retry-After").orElse(""),
                     got.body());
               }
               Throwable cause = thrown.getCause() == null ? thrown : thrown.getCause();
-              return new Ended(
-                  route + describe(cause, limit), cause instanceof TimeoutException, "", "");
+              return Ended.withoutResponse(
+                  route + describe(cause, limit), cause instanceof TimeoutException);
             });
     var _ = outcome.whenComplete((ended, cancelled) -> response.cancel(true));
     return outcome;

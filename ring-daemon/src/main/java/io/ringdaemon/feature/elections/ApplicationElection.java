@@ -166,7 +166,7 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
               "Restart that process. If you can't, and the task may run twice: ring-daemon resign %s --force"
                   .formatted(name()));
       case FAILING ->
-          lead().reason().endsWith(FailureReasons.LEADERS_CRASH)
+          lead().failsBy(FailureReasons.Cause.LEADERS_CRASH)
               ? warning(
                   ProblemCode.ELECTION_FAILING,
                   "The leaders of the election %s keep crashing.".formatted(name()),

@@ -79,6 +79,13 @@ public final class PoolView {
       return Passwords.masked(name);
     }
 
+    /** Whether the leader has found that it fails for this cause. */
+    public boolean failsBy(FailureReasons.Cause cause) {
+      return failure
+          .flatMap(it -> FailureReasons.Cause.parse(it.getReason()))
+          .equals(Optional.of(cause));
+    }
+
     /** For everybody, so without the worker's own words. Empty unless the item is failing. */
     public String reason() {
       return reason(false);
