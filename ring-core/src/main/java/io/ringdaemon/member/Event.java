@@ -10,9 +10,10 @@ import java.time.Instant;
  *     forget-failed
  * @param instance empty if the event isn't about one instance
  * @param moved the share of all keys that got another first owner by it, 0..1
+ * @param cause is neither stored nor sent, so only the node that saw the event knows it
  */
 public record Event(
-    Instant at, String kind, String instance, String text, double moved, Mark mark) {
+    Instant at, String kind, String instance, String text, double moved, Mark mark, Cause cause) {
   /** What decisions need to know of an event, so that none reads its text. */
   public enum Mark {
     NONE,
@@ -20,6 +21,21 @@ public record Event(
     DOWN,
     /** The text says who asked for it. The ring doesn't show that, so nodes tell each other. */
     REQUESTED
+  }
+
+  /** Tells apart events of one kind, for the log. */
+  public enum Cause {
+    OTHER,
+    /** The instance wasn't in the ring before. */
+    NEW_INSTANCE,
+    /** The leader wasn't known with this epoch before. */
+    NEW_LEADER,
+    /** The instance was forgotten by {@link AutoForget}. */
+    AUTO_FORGET
+  }
+
+  public Event(Instant at, String kind, String instance, String text, double moved, Mark mark) {
+    this(at, kind, instance, text, moved, mark, Cause.OTHER);
   }
 
   public Event(Instant at, String kind, String instance, String text) {
@@ -32,14 +48,18 @@ public record Event(
   }
 
   Event withMoved(double share) {
-    return new Event(at, kind, instance, text, share, mark);
+    return new Event(at, kind, instance, text, share, mark, cause);
   }
 
   Event withTime(Instant time) {
-    return new Event(time, kind, instance, text, moved, mark);
+    return new Event(time, kind, instance, text, moved, mark, cause);
   }
 
   Event withText(String other) {
-    return new Event(at, kind, instance, other, moved, mark);
+    return new Event(at, kind, instance, other, moved, mark, cause);
+  }
+
+  Event withCause(Cause other) {
+    return new Event(at, kind, instance, text, moved, mark, other);
   }
 }

@@ -112,6 +112,7 @@ final class Journal {
       } else if (instance != null) {
         add(
             new Event(now, "joined", instance.id(), "joined")
+                .withCause(Event.Cause.NEW_INSTANCE)
                 .withMoved(moved(change, before, after)));
       } else if (old != null) {
         boolean wasUp = old.health().healthy() && !isKnownAsDown(old);
@@ -235,7 +236,8 @@ final class Journal {
     boolean known = leader.instanceId().equals(leaders.put(leader.epoch(), leader.instanceId()));
     String what = known ? "is still the leader" : "became the leader";
     var event =
-        new Event(now, "leader", leader.instanceId(), what + " (epoch " + leader.epoch() + ")");
+        new Event(now, "leader", leader.instanceId(), what + " (epoch " + leader.epoch() + ")")
+            .withCause(known ? Event.Cause.OTHER : Event.Cause.NEW_LEADER);
     if (watches
         && !known
         && (leader.epoch() <= foundEpoch || now.isBefore(foundAt.plus(LEADER_FOUND)))) {

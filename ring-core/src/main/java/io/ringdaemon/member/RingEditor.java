@@ -322,7 +322,9 @@ final class RingEditor implements CommandForwarder.Executor<Change, Effect> {
   }
 
   private void addEvent(Request<Change> request, String kind, String id, String what) {
-    journal.add(Event.requested(world.now(), kind, id, what, request.actor()));
+    Event event = Event.requested(world.now(), kind, id, what, request.actor());
+    journal.add(
+        AutoForget.isActor(request.actor()) ? event.withCause(Event.Cause.AUTO_FORGET) : event);
   }
 
   @Override

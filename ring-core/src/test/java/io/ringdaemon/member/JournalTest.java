@@ -57,6 +57,20 @@ class JournalTest {
   }
 
   @Test
+  void onlyANewInstanceAndANewLeaderHaveThoseCauses() {
+    Journal journal = watchingSince(Instant.EPOCH);
+    Optional<Leader> leader = Optional.of(new Leader("a", "", 8));
+    Instant later = Instant.ofEpochSecond(1000);
+    play(journal, A);
+    journal.leader(Optional.empty(), leader, later);
+    journal.leader(Optional.empty(), leader, later);
+
+    assertThat(journal.events().reversed())
+        .extracting(Event::cause)
+        .containsExactly(Event.Cause.NEW_INSTANCE, Event.Cause.NEW_LEADER, Event.Cause.OTHER);
+  }
+
+  @Test
   void whatIsFoundIsNoEvent() {
     Journal journal = watchingSince(Instant.ofEpochSecond(100));
     journal.leader(Optional.empty(), Optional.of(new Leader("a", "", 7)), Instant.EPOCH);

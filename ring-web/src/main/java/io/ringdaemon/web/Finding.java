@@ -43,7 +43,8 @@ public record Finding(
   /**
    * What the hook {@code on_problem} needs to know beside the text.
    *
-   * @param kind tells apart the ways in which a problem with one code arises; may be empty
+   * @param kind tells apart the ways in which a problem with one code arises. It is a key for
+   *     decisions, which no page or message shows; may be empty
    * @param stopsWork whether some of the users' work has stopped
    * @param parts a finding for each thing that it lists, such as jobs, if each of them is a problem
    *     of its own
@@ -200,6 +201,10 @@ public record Finding(
   /** See {@link Reporting#kind}. */
   public Finding ofKind(String kind) {
     return with(new Reporting(kind, reporting.stopsWork, reporting.parts));
+  }
+
+  public boolean isOfKind(String kind) {
+    return reporting.kind.equals(kind);
   }
 
   public Finding stoppingWork() {

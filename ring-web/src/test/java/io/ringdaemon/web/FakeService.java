@@ -209,7 +209,7 @@ public final class FakeService implements Service {
         Views.NOW,
         secondDaemon,
         alerts.stream().map(FakeService::alert).toList(),
-        notReady,
+        notReady.stream().map(it -> new NodeStatus.NotReady(it, alerts.contains(it))).toList(),
         Optional.of("has just started").filter(any -> loading));
   }
 

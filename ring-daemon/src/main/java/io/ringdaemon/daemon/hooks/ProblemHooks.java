@@ -23,6 +23,7 @@ import io.ringdaemon.web.http.Router;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -140,6 +141,7 @@ public final class ProblemHooks implements Feature {
    */
   private final class Receiver {
     private final ExecutorService thread = runner.threads().start("hooks-of-problems");
+    private final String id; // the kind of the finding that this hook has failed
     private final ProblemTracker tracker;
     private final Backoff pauses = new Backoff(runner.threads().chance(), FIRST_PAUSE, MAX_PAUSE);
     private boolean isRunning;
@@ -147,6 +149,7 @@ public final class ProblemHooks implements Feature {
     private volatile Optional<String> failure = Optional.empty(); // of the latest run
 
     Receiver(String id) {
+      this.id = id;
       this.tracker = new ProblemTracker(alarms.take(id));
     }
 
@@ -156,10 +159,7 @@ public final class ProblemHooks implements Feature {
 
     /** A hook that works again needn't hear that it has failed. It hears what it has missed. */
     private boolean isAboutItself(ProblemReport report) {
-      return failure
-          .map(it -> failed(it).what())
-          .filter(report.finding().what()::equals)
-          .isPresent();
+      return failure.isPresent() && report.finding().isOfKind(id);
     }
 
     synchronized void update(HookConfig hook, Round seen) {
@@ -222,9 +222,8 @@ public final class ProblemHooks implements Feature {
   public Optional<Summary> summary() {
     List<Finding> failures =
         receivers.values().stream()
-            .flatMap(it -> it.failure.stream())
-            .sorted()
-            .map(ProblemHooks::failed)
+            .flatMap(it -> it.failure.map(line -> failed(line).ofKind(it.id)).stream())
+            .sorted(Comparator.comparing(Finding::what))
             .toList();
     return failures.isEmpty()
         ? Optional.empty()

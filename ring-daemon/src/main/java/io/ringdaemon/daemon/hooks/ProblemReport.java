@@ -12,6 +12,7 @@ import io.ringdaemon.web.health.ProblemList.Source;
 import io.ringdaemon.web.health.StateOfWork;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +97,7 @@ record ProblemReport(
     String undo = judge.work().undoOfDrain();
     String cutOff = judge.work().mayBeCutOff() ? now.node().name() : "";
     Map<Key, ProblemReport> reports = new LinkedHashMap<>();
+    Set<Map.Entry<Key, String>> told = new HashSet<>(); // so that no message says anything twice
     for (Judge.Case one : judge.cases()) {
       boolean isOurs =
           !one.isExplained()
@@ -111,7 +113,8 @@ record ProblemReport(
                   sentences(one.note().work(), finding.effect()),
                   finding.actionInTerminal());
       var report = new ProblemReport(one.subject(), finding, text.withUndo(undo), isOurs);
-      reports.merge(report.key(), report, ProblemReport::merged);
+      boolean isRepetition = isOurs && !told.add(Map.entry(report.key(), text.what));
+      reports.merge(report.key(), report, (first, later) -> first.merged(later, isRepetition));
     }
     return reports.values();
   }
@@ -146,8 +149,11 @@ record ProblemReport(
     return now.rings().stream().anyMatch(it -> it.needsLeader() && it.leader().isEmpty());
   }
 
-  /** The more important of two reports with one key. Its text names both. */
-  private ProblemReport merged(ProblemReport later) {
+  /**
+   * The more important of two reports with one key. Its text names both, unless the later is a
+   * repetition.
+   */
+  private ProblemReport merged(ProblemReport later, boolean isRepetition) {
     if (finding.code() == ProblemCode.HOST_DOWN) {
       Text worst = later.text.level.compareTo(text.level) > 0 ? later.text : text;
       return new ProblemReport(subject, finding, worst, isOurs, kinds, hosts);
@@ -158,8 +164,7 @@ record ProblemReport(
     if (!isOurs) {
       return later;
     }
-    String what =
-        text.what.contains(later.text.what) ? text.what : sentences(text.what, later.text.what);
+    String what = isRepetition ? text.what : sentences(text.what, later.text.what);
     ProblemReport graver = later.severity().compareTo(severity()) > 0 ? later : this;
     Text both =
         new Text(

@@ -7,14 +7,15 @@ import io.ringdaemon.daemon.config.MemberlistConfig.ZoneAwareRouting.Role;
 import io.ringdaemon.daemon.disk.ClockFile;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.PeersFile;
+import io.ringdaemon.gossip.mesh.MeshProblem;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerMesh;
-import io.ringdaemon.gossip.mesh.peers.Problems;
 import io.ringdaemon.gossip.store.GossipConfig;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.NodeStatus.NotReady;
 import io.ringdaemon.web.ProblemCode;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -105,19 +106,27 @@ public record Gossip(PeerMesh mesh, GossipKvStore store) {
         });
   }
 
-  /** Problems with peers and the time, one line each. Any thread. */
-  public List<String> problems() {
-    return Stream.of(mesh.problems(), store.problems(), store.clockWarnings())
-        .flatMap(List::stream)
+  private Stream<MeshProblem> problems() {
+    return Stream.concat(
+        mesh.problems().stream(), store.problems().stream().map(MeshProblem::failing));
+  }
+
+  private static boolean isListed(MeshProblem problem, boolean needsSeeds) {
+    return needsSeeds || problem.kind() != MeshProblem.Kind.NO_SEED;
+  }
+
+  /** Problems with peers and the time, which may be why this node isn't ready. Any thread. */
+  public List<NotReady> notReady(boolean needsSeeds) {
+    return Stream.concat(
+            problems().map(it -> new NotReady(it.text(), isListed(it, needsSeeds))),
+            store.clockWarnings().stream().map(text -> new NotReady(text, true)))
         .toList();
   }
 
-  /** The {@link #problems} for the list of all. Any thread. */
+  /** Problems with peers and the time, for the list of all. Any thread. */
   public List<Finding> findings(boolean needsSeeds) {
     return Stream.concat(
-            Stream.concat(mesh.problems().stream(), store.problems().stream())
-                .filter(it -> needsSeeds || !it.startsWith(Problems.NO_SEED))
-                .map(PlainProblems::ofGossip),
+            problems().filter(it -> isListed(it, needsSeeds)).map(PlainProblems::of),
             store.clockWarnings().stream()
                 .map(text ->
                     PlainProblems.critical(

@@ -1,7 +1,7 @@
 package io.ringdaemon.daemon.node;
 
 import io.ringdaemon.election.Alert;
-import io.ringdaemon.gossip.mesh.peers.Problems;
+import io.ringdaemon.gossip.mesh.MeshProblem;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.ProblemCode;
@@ -9,8 +9,8 @@ import io.ringdaemon.web.health.MemberFindings;
 import io.ringdaemon.web.health.Wording;
 
 /**
- * Makes findings of the plain sentences in which ring-core and ring-gossip report problems. Where a
- * sentence says what to do, the finding adds only the effect.
+ * Makes findings of the problems that ring-core and ring-gossip report. Where a problem's text says
+ * what to do, the finding adds only the effect.
  */
 public final class PlainProblems {
   private PlainProblems() {}
@@ -70,21 +70,27 @@ public final class PlainProblems {
     };
   }
 
-  static Finding ofGossip(String text) {
-    if (text.endsWith(Problems.DETOUR_WORKS)) {
-      return of(
-          ProblemCode.GOSSIP_FAILING,
-          Level.WARNING,
-          text,
-          "The two hosts depend on that detour.",
-          "");
-    }
+  static Finding of(MeshProblem problem) {
+    String text = problem.text();
+    return switch (problem.kind()) {
+      case DETOUR ->
+          of(
+              ProblemCode.GOSSIP_FAILING,
+              Level.WARNING,
+              text,
+              "The two hosts depend on that detour.",
+              "");
+      case NO_SEED -> gossipFails(text).ofKind(MemberFindings.NO_SEED);
+      case FAILING -> gossipFails(text);
+    };
+  }
+
+  private static Finding gossipFails(String text) {
     return critical(
-            ProblemCode.GOSSIP_FAILING,
-            text,
-            "This node may miss changes of other hosts, and they may miss its own.",
-            "Check the other hosts, the gossip port between them, and their keys.")
-        .ofKind(text.startsWith(Problems.NO_SEED) ? MemberFindings.NO_SEED : "");
+        ProblemCode.GOSSIP_FAILING,
+        text,
+        "This node may miss changes of other hosts, and they may miss its own.",
+        "Check the other hosts, the gossip port between them, and their keys.");
   }
 
   public static Finding ofStore(String text) {

@@ -16,12 +16,15 @@ final class EventLines {
   /** {@code self}: this node's instance in the ring; empty if it has none. */
   static void log(String ring, String self, Event event) {
     String instance = event.instance();
-    boolean isOwnLead = event.kind().equals("leader") && !self.isEmpty() && instance.equals(self);
-    // The event "claim" tells of the first, and the audit log of the second, which names no reason.
-    boolean isRepetition =
-        (isOwnLead && event.text().startsWith("became"))
-            || event.text().matches("was forgotten by [^:]*");
-    String text = event.text().equals("joined") ? "joined the ring" : event.text();
+    boolean isOwnLead =
+        event.cause() == Event.Cause.NEW_LEADER && !self.isEmpty() && instance.equals(self);
+    boolean isForgottenByUser =
+        event.kind().equals("forgotten")
+            && event.mark() == Event.Mark.REQUESTED
+            && event.cause() != Event.Cause.AUTO_FORGET;
+    // The event "claim" tells of the first, and the audit log of the second.
+    boolean isRepetition = isOwnLead || isForgottenByUser;
+    String text = event.cause() == Event.Cause.NEW_INSTANCE ? "joined the ring" : event.text();
     boolean needsSubject =
         !instance.isEmpty() && !text.isEmpty() && Character.isLowerCase(text.charAt(0));
     LOG.log(

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.Mesh;
+import io.ringdaemon.gossip.mesh.MeshProblem;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.node.NodeLife;
@@ -61,7 +62,7 @@ final class FakeMesh implements Mesh {
   }
 
   @Override
-  public List<String> problems() {
+  public List<MeshProblem> problems() {
     return List.of();
   }
 

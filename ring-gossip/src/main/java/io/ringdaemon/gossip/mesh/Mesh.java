@@ -136,8 +136,8 @@ public interface Mesh {
   /** Removes a DEAD or LEFT peer from the list. Has no effect on other peers. */
   void forget(NodeLife peer);
 
-  /** Connection problems with peers, one line each. */
-  List<String> problems();
+  /** Connection problems with peers. */
+  List<MeshProblem> problems();
 
   /**
    * Why this node may not belong to the cluster that it is configured for; empty if it does. It

@@ -175,7 +175,7 @@ public abstract class SharedKeysContract {
   }
 
   private static String said(RealNode node) {
-    return String.join("\n", node.mesh.problems());
+    return String.join("\n", node.mesh.problems().stream().map(MeshProblem::text).toList());
   }
 
   /** {@code reason} is what the node that was called counted. */

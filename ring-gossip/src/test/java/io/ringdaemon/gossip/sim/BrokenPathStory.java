@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.change.Change;
 import io.ringdaemon.command.Result;
+import io.ringdaemon.gossip.mesh.MeshProblem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,7 +139,10 @@ record BrokenPathStory(BrokenPaths paths, boolean early, boolean oneWay, boolean
   }
 
   private static List<String> warnings(RealMesh mesh, String host) {
-    return mesh.of(host).problems().stream().filter(it -> it.contains("can't connect")).toList();
+    return mesh.of(host).problems().stream()
+        .map(MeshProblem::text)
+        .filter(it -> it.contains("can't connect"))
+        .toList();
   }
 
   /** Only the leader executes a change. One that doesn't reach it gets no answer in time. */

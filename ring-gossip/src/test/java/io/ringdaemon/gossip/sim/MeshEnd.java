@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.sim;
 
 import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.Mesh;
+import io.ringdaemon.gossip.mesh.MeshProblem;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.peers.ClusterMembership;
@@ -339,7 +340,7 @@ final class MeshEnd implements Mesh {
   }
 
   @Override
-  public List<String> problems() {
+  public List<MeshProblem> problems() {
     return List.of();
   }
 

@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.store;
 
 import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.Mesh;
+import io.ringdaemon.gossip.mesh.MeshProblem;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.node.NodeLife;
@@ -164,7 +165,7 @@ final class TestMesh {
     }
 
     @Override
-    public List<String> problems() {
+    public List<MeshProblem> problems() {
       return List.of();
     }
 

@@ -3,6 +3,7 @@ package io.ringdaemon.web.api;
 import io.ringdaemon.web.Changes;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.NodeStatus;
+import io.ringdaemon.web.NodeStatus.NotReady;
 import io.ringdaemon.web.Service;
 import io.ringdaemon.web.Snapshot;
 import io.ringdaemon.web.http.HttpProblem;
@@ -165,7 +166,7 @@ final class NodeApi {
 
   Response ready(Request request) {
     Snapshot snapshot = service.snapshot();
-    List<String> reasons = snapshot.node().notReady();
+    List<String> reasons = snapshot.node().notReady().stream().map(NotReady::text).toList();
     if (!request.mayRead()) {
       return Response.text(
           reasons.isEmpty() ? 200 : 503, reasons.isEmpty() ? "ready\n" : "not ready\n");

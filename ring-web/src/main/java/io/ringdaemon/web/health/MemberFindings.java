@@ -60,7 +60,7 @@ public final class MemberFindings {
       return own;
     }
     List<String> left = named("left");
-    return own.reporting().kind().equals(NO_SEED) && away.isEmpty() && !left.isEmpty()
+    return own.isOfKind(NO_SEED) && away.isEmpty() && !left.isEmpty()
         ? own.withText(
             "%s %s shut down, so %s is alone."
                 .formatted(

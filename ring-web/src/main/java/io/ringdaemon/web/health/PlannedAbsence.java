@@ -44,7 +44,7 @@ public final class PlannedAbsence {
 
   /** The runbook of a planned absence is that of the maintenance, which asks for no repair. */
   public static ProblemCode runbookOf(Finding finding) {
-    return finding.reporting().kind().equals(KIND) ? ProblemCode.MAINTENANCE : finding.code();
+    return finding.isOfKind(KIND) ? ProblemCode.MAINTENANCE : finding.code();
   }
 
   public boolean covers(String host) {

@@ -154,15 +154,14 @@ public record ProblemList(List<Part> parts) {
 
   private static List<Finding> node(NodeStatus node) {
     List<Finding> findings = new ArrayList<>(node.problems());
-    for (String reason : node.notReady()) {
-      String sentence = Wording.stop(Wording.sentence(reason));
-      if (node.problems().stream().noneMatch(it -> it.what().equals(sentence))) {
+    for (NodeStatus.NotReady reason : node.notReady()) {
+      if (!reason.isListed()) {
         findings.add(
             new Finding(
                 ProblemCode.NOT_READY,
                 Level.WARNING,
                 "",
-                "Not ready: " + sentence,
+                "Not ready: " + Wording.stop(Wording.sentence(reason.text())),
                 "/ready returns 503, so load balancers and orchestrators are waiting for this node.",
                 "After a start this clears within seconds. Otherwise, fix the cause above."));
       }

@@ -16,7 +16,8 @@ import java.util.List;
  * @param findings never empty
  */
 public record Verdict(List<Finding> findings, Replicas replicas) {
-  private static final String NODE_PROBLEM = "node problem";
+  /** The {@link Finding.Reporting#kind} of the findings that repeat a problem of this node. */
+  private static final String OF_NODE = "node";
 
   /** The worst. */
   public Finding first() {
@@ -35,8 +36,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
 
   /** The findings without the problems of this node, which concern all its rings. Never empty. */
   public List<Finding> aboutRing() {
-    List<Finding> found =
-        findings.stream().filter(finding -> !finding.tag().equals(NODE_PROBLEM)).toList();
+    List<Finding> found = findings.stream().filter(it -> !it.isOfKind(OF_NODE)).toList();
     return found.isEmpty()
         ? List.of(Finding.banner(Level.WELL, "", "No problems in this ring.", "", ""))
         : found;
@@ -77,10 +77,11 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
     return new Finding(
             own.code(),
             own.level(),
-            NODE_PROBLEM,
+            "node problem",
             "This node: " + own.what(),
             own.effect(),
             own.action())
+        .ofKind(OF_NODE)
         .withSubject(own.subject().isEmpty() ? node.name() : own.subject())
         .stoppingWorkIf(own.stopsWork());
   }

@@ -163,14 +163,13 @@ public record HealthPage(
     List<Problem> problems = new ArrayList<>();
     List<Problem> consequences = new ArrayList<>();
     list.parts().stream()
-        .flatMap(part -> each(shown(part, data, gossip)))
+        .flatMap(part -> each(shown(part, data, gossip)).filter(it -> !repeats(outage, part, it)))
         .filter(problem -> problem.finding.isWarning())
         .sorted(Comparator.comparing((Problem problem) -> problem.finding.level()).reversed())
         .forEach(it -> (outage.explains(it.finding) ? consequences : problems).add(it));
     if (outage.hosts().isEmpty()) {
       return problems;
     }
-    consequences.removeIf(it -> it.part.name.equals(MEMBERS)); // it says the same as the outage
     for (Feature.Summary feature : data.snapshot().features()) {
       feature.card().stream()
           .flatMap(card -> card.get().takeovers().stream())
@@ -180,6 +179,11 @@ public record HealthPage(
     Part members = new Part(MEMBERS, "", "/memberlist", List.of());
     problems.add(0, new Problem(members, outage.finding(data.now()), consequences));
     return problems;
+  }
+
+  /** What gossip knows of a host that is down says the same as the outage. */
+  private static boolean repeats(Outage outage, ProblemList.Part part, Problem problem) {
+    return part.source() == ProblemList.Source.MEMBERS && outage.explains(problem.finding);
   }
 
   private static Problem problem(String area, Card.Takeover takeover, Instant now) {

@@ -77,9 +77,8 @@ public final class MemberlistEngine implements MeshEngine {
   private static final Logger LOG = LoggerFactory.getLogger(MemberlistEngine.class);
 
   /** An error of memberlist's protocol has only a text, so other daemons compare this one. */
-  private static final String NOT_RUNNING = "this node is starting or leaving";
-
   private static final Duration STREAM_TIMEOUT = Duration.ofSeconds(2);
+
   private static final long MAX_WAITING = 8 << 20;
   private static final int MAX_PINGS = 1_000;
   private static final int MAX_DECOMPRESSED = 8 << 20;
@@ -319,7 +318,7 @@ public final class MemberlistEngine implements MeshEngine {
                 merge(state, () -> peerAt(address), true);
               } else {
                 String why = answer instanceof Failure failure ? printable(failure.text()) : "?";
-                if (why.equals(NOT_RUNNING)) {
+                if (answer.equals(Failure.NOT_RUNNING)) {
                   mesh.onUnreachable(address, why);
                 } else {
                   mesh.onRefused(address, "refused us: " + why, true);
@@ -667,7 +666,7 @@ public final class MemberlistEngine implements MeshEngine {
         StreamMessage message, String host, Consumer<Optional<StreamMessage>> answer) {
       onLoop(() -> {
         if (!mesh.running()) {
-          answer.accept(Optional.of(new Failure(NOT_RUNNING)));
+          answer.accept(Optional.of(Failure.NOT_RUNNING));
         } else if (message instanceof PushPull state) {
           answer(state, host, answer);
         } else {

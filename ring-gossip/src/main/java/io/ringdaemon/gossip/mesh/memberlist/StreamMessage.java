@@ -49,7 +49,10 @@ sealed interface StreamMessage {
   record Single(Message message) implements StreamMessage {}
 
   /** The answer to something that couldn't be read. */
-  record Failure(String text) implements StreamMessage {}
+  record Failure(String text) implements StreamMessage {
+    /** Memberlist's format has no code for an error, so peers recognize this one by its text. */
+    static final Failure NOT_RUNNING = new Failure("this node is starting or leaving");
+  }
 
   /** The sender belongs to another cluster; nothing else was read. */
   record OtherCluster(String label) implements StreamMessage {}

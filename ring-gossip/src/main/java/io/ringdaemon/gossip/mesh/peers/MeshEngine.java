@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.peers;
 
+import io.ringdaemon.gossip.mesh.MeshProblem;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
 import io.ringdaemon.gossip.mesh.wire.TaskRunner;
@@ -78,8 +79,8 @@ public interface MeshEngine {
   /** Closes all connections and stops to detect failures. */
   void stop();
 
-  /** One line for each problem that only this engine knows. Any thread. */
-  default List<String> problems() {
+  /** The problems that only this engine knows. Any thread. */
+  default List<MeshProblem> problems() {
     return List.of();
   }
 

@@ -4,6 +4,7 @@ import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.MeshException;
+import io.ringdaemon.gossip.mesh.MeshProblem;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.security.Credentials;
@@ -242,13 +243,13 @@ public final class PeerMesh implements Mesh {
   }
 
   @Override
-  public List<String> problems() {
+  public List<MeshProblem> problems() {
     return Stream.of(
-            credentialProblem().stream(),
-            problems.lines().stream(),
+            credentialProblem().map(MeshProblem::failing).stream(),
+            problems.current().stream(),
             engine.problems().stream(),
-            roundTrips.problem(peers.snapshot()).stream())
-        .flatMap(lines -> lines)
+            roundTrips.problem(peers.snapshot()).map(MeshProblem::failing).stream())
+        .flatMap(found -> found)
         .toList();
   }
 

@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.mesh.peers;
 
 import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.gossip.mesh.JoinResult;
+import io.ringdaemon.gossip.mesh.MeshProblem;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -18,19 +19,13 @@ import org.slf4j.LoggerFactory;
  * Describes current connection problems: seeds that don't answer, refused connections, and
  * duplicate node names.
  *
- * <p>Confined to the loop, except {@link #lines}. <b>Bounds:</b> 64 refusals, each kept for twice
+ * <p>Confined to the loop, except {@link #current}. <b>Bounds:</b> 64 refusals, each kept for twice
  * the rejoin interval (at least 2 minutes) and logged once a minute and address.
  */
 public final class Problems {
   private static final int MAX_REFUSALS = 64;
   private static final String FIRST_NODE =
       ". If this is the first node of a new cluster, start it once with --bootstrap";
-
-  /** Begins the line of a node that is alone. */
-  public static final String NO_SEED = "can't reach any seed node";
-
-  /** Ends the line about a broken path that a detour replaces. */
-  public static final String DETOUR_WORKS = "Check the firewalls and routes on the direct path";
 
   public static final String DIAL_BACK = "dial-back ";
   private static final JoinResult EXCLUDED = new JoinResult(JoinResult.Kind.EXCLUDED, "refused");
@@ -46,7 +41,7 @@ public final class Problems {
   private final Map<String, Refused> refusals = BoundedMap.fifo(MAX_REFUSALS); // by address
   private final Set<String> excluding = new HashSet<>(); // keys of seedOf; a seed may have many
   private final LogLimiter logLimiter = new LogLimiter();
-  private volatile List<String> lines = List.of();
+  private volatile List<MeshProblem> current = List.of();
   private boolean aloneReported;
 
   public Problems(World world, MeshConfig config) {
@@ -54,9 +49,9 @@ public final class Problems {
     this.config = config;
   }
 
-  /** One line per problem. Any thread. */
-  public List<String> lines() {
-    return lines;
+  /** Any thread. */
+  public List<MeshProblem> current() {
+    return current;
   }
 
   /** The seeds were resolved. */
@@ -87,7 +82,7 @@ public final class Problems {
     String seed = seedOf.get(address);
     if (seed != null) {
       failures.put(seed, why);
-      if (why.equals(EXCLUDED)) {
+      if (why.kind() == JoinResult.Kind.EXCLUDED) {
         excluding.add(address);
       } else {
         excluding.remove(address);
@@ -142,24 +137,24 @@ public final class Problems {
     refusals.put(key, new Refused(text, world.nanoTime()));
   }
 
-  /** Updates {@link #lines}. {@code canLead}: whether this node may lead while it is alone. */
+  /** Updates {@link #current}. {@code canLead}: whether this node may lead while it is alone. */
   public void refresh(PeerTable peers, String ownAddress, Duration retryInterval, boolean canLead) {
-    List<String> now = new ArrayList<>();
+    List<MeshProblem> now = new ArrayList<>();
     noSeed(peers, retryInterval, canLead, now);
     long retention = Math.max(MIN_RETENTION, 2 * config.rejoinInterval().toNanos());
     refusals.values().removeIf(refusal -> world.nanoTime() - refusal.at > retention);
     refusals.forEach((address, refusal) -> {
       if (!repeated(address, refusal)) {
-        now.add(refusal.text);
+        now.add(MeshProblem.failing(refusal.text));
       }
     });
     for (String duplicate : peers.duplicates(ownAddress)) {
       if (logLimiter.allows(duplicate, world.nanoTime())) {
         LOG.warn("{}", duplicate);
       }
-      now.add(duplicate);
+      now.add(MeshProblem.failing(duplicate));
     }
-    lines = List.copyOf(now);
+    current = List.copyOf(now);
   }
 
   /** Whether the same is known of a port of this host: callers are known by their host only. */
@@ -170,7 +165,8 @@ public final class Problems {
             other -> other.getValue().text.replace(other.getKey(), host).equals(refusal.text));
   }
 
-  private void noSeed(PeerTable peers, Duration retryInterval, boolean canLead, List<String> now) {
+  private void noSeed(
+      PeerTable peers, Duration retryInterval, boolean canLead, List<MeshProblem> now) {
     if (!peers.alone()) {
       aloneReported = false;
       return;
@@ -181,15 +177,14 @@ public final class Problems {
     List<String> tried = new ArrayList<>();
     failures.forEach((seed, why) -> tried.add(seed + " (" + why.reason() + ")"));
     String line =
-        NO_SEED
-            + ", tried "
+        "can't reach any seed node, tried "
             + String.join(", ", tried)
             + "; running alone"
             + (canLead ? "" : " and not leading")
             + ", retrying every "
             + retryInterval.toSeconds()
             + " s";
-    now.add(line);
+    now.add(new MeshProblem(MeshProblem.Kind.NO_SEED, line));
     if (!aloneReported) {
       aloneReported = true;
       LOG.warn("{}{}", line, canLead || config.hasVoters() ? "" : FIRST_NODE);

@@ -1,6 +1,6 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
-import io.ringdaemon.gossip.mesh.peers.Problems;
+import io.ringdaemon.gossip.mesh.MeshProblem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,23 +25,26 @@ record DetourReport(
   private static final int MAX_NAMES = 5;
   private static final String ADVICE = "Check the firewalls and routes between them";
 
-  List<String> problems() {
-    List<String> lines = new ArrayList<>();
+  List<MeshProblem> problems() {
+    List<MeshProblem> found = new ArrayList<>();
     sent.forEach((relay, members) ->
-        lines.add(
-            "this node can't connect to %s, so its messages go through %s. %s"
-                .formatted(names(members), relay, Problems.DETOUR_WORKS)));
+        found.add(
+            MeshProblem.detour(
+                "this node can't connect to %s, so its messages go through %s"
+                    .formatted(names(members), relay))));
     received.forEach((relay, members) ->
-        lines.add(
-            "%s can't connect to this node, so messages to it go through %s. %s"
-                .formatted(names(members), relay, Problems.DETOUR_WORKS)));
+        found.add(
+            MeshProblem.detour(
+                "%s can't connect to this node, so messages to it go through %s"
+                    .formatted(names(members), relay))));
     if (!unreached.isEmpty()) {
-      lines.add(
-          ("this node can't connect to %s, and no peer can relay its messages. Jobs, pools and locks"
-                  + " fail here while one of them leads. %s")
-              .formatted(names(unreached), ADVICE));
+      found.add(
+          MeshProblem.failing(
+              ("this node can't connect to %s, and no peer can relay its messages. Jobs, pools and locks"
+                      + " fail here while one of them leads. %s")
+                  .formatted(names(unreached), ADVICE)));
     }
-    return lines;
+    return found;
   }
 
   static String names(Set<String> members) {

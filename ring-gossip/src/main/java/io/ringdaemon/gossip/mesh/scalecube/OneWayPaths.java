@@ -1,7 +1,7 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
+import io.ringdaemon.gossip.mesh.MeshProblem;
 import io.ringdaemon.gossip.mesh.peers.PeerTable;
-import io.ringdaemon.gossip.mesh.peers.Problems;
 import io.ringdaemon.gossip.mesh.scalecube.link.Link;
 import io.ringdaemon.gossip.mesh.scalecube.link.Links;
 import io.ringdaemon.gossip.mesh.wire.Wire;
@@ -44,7 +44,7 @@ final class OneWayPaths {
   private final OwnCalls ownCalls;
   private final Map<String, Report> reports = new HashMap<>(); // by the sender's address
   private volatile Optional<String> whyOneWay = Optional.empty();
-  private volatile List<String> problems = List.of();
+  private volatile List<MeshProblem> problems = List.of();
 
   OneWayPaths(World world, Links links, PeerTable peers, Detours detours, OwnCalls ownCalls) {
     this.world = world;
@@ -58,7 +58,7 @@ final class OneWayPaths {
     return whyOneWay;
   }
 
-  List<String> problems() {
+  List<MeshProblem> problems() {
     return problems;
   }
 
@@ -114,27 +114,31 @@ final class OneWayPaths {
     boolean isBlocked = cause == Cause.SENDER && !uncalled.isEmpty();
     Set<String> blocked = reporters(Cause.SENDER);
     Set<String> lockedOut = reporters(Cause.RECEIVER);
-    List<String> lines = new ArrayList<>();
+    List<MeshProblem> found = new ArrayList<>();
     if (isBlocked) {
-      lines.add(
-          "this node can't connect to any other, although they reach it. "
-              + ADVICE.formatted("here"));
+      found.add(
+          MeshProblem.failing(
+              "this node can't connect to any other, although they reach it. "
+                  + ADVICE.formatted("here")));
     } else if (cause == Cause.RECEIVER && !uncalled.isEmpty()) {
-      lines.add(
-          "this node can't connect to %s, so its messages use the connections from there. %s"
-              .formatted(DetourReport.names(uncalled), Problems.DETOUR_WORKS));
+      found.add(
+          MeshProblem.detour(
+              "this node can't connect to %s, so its messages use the connections from there"
+                  .formatted(DetourReport.names(uncalled))));
     }
     if (!blocked.isEmpty()) {
-      lines.add(
-          "%s can't connect to any other node, although this one reaches it. %s"
-              .formatted(DetourReport.names(blocked), ADVICE.formatted("there")));
+      found.add(
+          MeshProblem.failing(
+              "%s can't connect to any other node, although this one reaches it. %s"
+                  .formatted(DetourReport.names(blocked), ADVICE.formatted("there"))));
     }
     if (!lockedOut.isEmpty()) {
-      lines.add(
-          "%s can't connect to this node at %s. Open that port, or set memberlist.advertise_addr to an address that others reach"
-              .formatted(DetourReport.names(lockedOut), ownAddress));
+      found.add(
+          MeshProblem.failing(
+              "%s can't connect to this node at %s. Open that port, or set memberlist.advertise_addr to an address that others reach"
+                  .formatted(DetourReport.names(lockedOut), ownAddress)));
     }
-    problems = List.copyOf(lines);
+    problems = List.copyOf(found);
     if (isBlocked) {
       whyOneWay = Optional.of("its node can't connect to any other");
     } else if (!lockedOut.isEmpty() && 2 * lockedOut.size() > witnesses(blocked)) {

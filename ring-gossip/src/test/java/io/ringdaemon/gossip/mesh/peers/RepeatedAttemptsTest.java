@@ -3,6 +3,7 @@ package io.ringdaemon.gossip.mesh.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.ringdaemon.gossip.mesh.MeshProblem;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.scalecube.link.TestWire;
 import io.ringdaemon.node.NodeLife;
@@ -238,7 +239,7 @@ class RepeatedAttemptsTest {
 
   private List<String> lines(Problems problems) {
     problems.refresh(peers, "10.0.0.1:1", MINUTE, true);
-    return problems.lines();
+    return problems.current().stream().map(MeshProblem::text).toList();
   }
 
   @Test

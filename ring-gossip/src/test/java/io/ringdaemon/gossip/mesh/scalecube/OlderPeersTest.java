@@ -53,7 +53,8 @@ class OlderPeersTest {
     Node node = start("n1", "");
     Node old = start("n2", TOO_OLD, address("n1"));
     assertThat(node.mesh.olderDaemons()).containsExactly("n2");
-    assertThat(old.mesh.problems()).anyMatch(it -> it.contains("works only with 0.12.0 and later"));
+    assertThat(old.mesh.problems())
+        .anyMatch(it -> it.text().contains("works only with 0.12.0 and later"));
     assertThat(old.mesh.refusal()).isPresent();
 
     cluster.crash("n2");

@@ -3,6 +3,7 @@ package io.ringdaemon.gossip.mesh.scalecube;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.gossip.mesh.JoinResult;
+import io.ringdaemon.gossip.mesh.MeshProblem;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
@@ -63,8 +64,10 @@ class ScalecubeMeshTest {
     cluster.time.runFor(Duration.ofSeconds(30));
     assertThat(alone.mesh.problems())
         .containsExactly(
-            "can't reach any seed node, tried 10.0.0.1:7946 (connection refused); running alone"
-                + " and not leading, retrying every 5 s");
+            new MeshProblem(
+                MeshProblem.Kind.NO_SEED,
+                "can't reach any seed node, tried 10.0.0.1:7946 (connection refused); running alone"
+                    + " and not leading, retrying every 5 s"));
     cluster.start("n1");
     cluster.untilConverged(Duration.ofSeconds(6));
     cluster.time.runFor(Duration.ofSeconds(2));

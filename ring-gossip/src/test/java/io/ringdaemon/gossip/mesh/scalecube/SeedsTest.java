@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.mesh.scalecube;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.gossip.mesh.MeshProblem;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.peers.Resolver;
 import io.ringdaemon.gossip.mesh.peers.Seed;
@@ -65,8 +66,10 @@ class SeedsTest {
     cluster.time.runFor(Duration.ofSeconds(10));
     assertThat(alone.mesh.problems())
         .containsExactly(
-            "can't reach any seed node, tried dns+ring.example:7946 (no such name); running alone"
-                + " and not leading, retrying every 5 s");
+            new MeshProblem(
+                MeshProblem.Kind.NO_SEED,
+                "can't reach any seed node, tried dns+ring.example:7946 (no such name); running alone"
+                    + " and not leading, retrying every 5 s"));
     cluster.network.name("ring.example", "10.0.0.1");
     cluster.untilConverged(Duration.ofSeconds(6));
   }
