@@ -4,7 +4,7 @@
 @template.layout(frame = page.frame(), content = @`
 <h1 tabindex="-1" autofocus>${page.frame().heading()}</h1>
 <p>A silenced problem is only a notice, on all hosts. It sends no message, and fires no alert. It is reported again when the silence ends, or if it becomes critical.</p>
-@if(!page.frame().visitor().mayChange())@template.signIn(purpose = "silence a problem")
+@if(!page.frame().visitor().mayChange())@template.signIn(frame = page.frame(), purpose = "silence a problem")
 @else
 <form method="post" action="/silences" class="filter">
 <input type="hidden" name="from" value="page">

@@ -47,6 +47,11 @@ public record Event(
     return new Event(at, kind, instance, what + " by " + actor, 0, Mark.REQUESTED);
   }
 
+  /** Whether an operator has forgotten the instance. Another node's {@link AutoForget} may pass. */
+  public boolean isForgetOfOperator() {
+    return kind.equals("forgotten") && mark == Mark.REQUESTED && cause != Cause.AUTO_FORGET;
+  }
+
   Event withMoved(double share) {
     return new Event(at, kind, instance, text, share, mark, cause);
   }

@@ -46,6 +46,18 @@ class MessagesTest {
   }
 
   @Test
+  void aHostThatAnOperatorHasForgottenNeedsNoRepair() {
+    other.powerOff();
+    cluster.until("the message", () -> !cluster.messages.isEmpty());
+    leader.change("DELETE", "/api/v1/rings/default/instances/" + other, "");
+    cluster.runFor(ofMinutes(1));
+    assertThat(chat()).containsExactly("host_down start", "host_down forgotten");
+    assertThat(cluster.messages.get(1).path("text").asString())
+        .startsWith("No longer reported: " + other + " was forgotten by")
+        .doesNotContain("Start or replace");
+  }
+
+  @Test
   void aReporterThatRestartsSendsTheEnd() {
     other.powerOff();
     cluster.until("the message", () -> !cluster.messages.isEmpty());

@@ -147,9 +147,15 @@ public record RingStatus(
    * @param namesActor whether the text says who asked for it
    */
   public record Event(
-      Instant at, String kind, String instance, String text, double moved, boolean namesActor) {
+      Instant at,
+      String kind,
+      String instance,
+      String text,
+      double moved,
+      boolean namesActor,
+      boolean isForgetOfOperator) {
     public Event(Instant at, String kind, String instance, String text) {
-      this(at, kind, instance, text, 0, false);
+      this(at, kind, instance, text, 0, false, false);
     }
   }
 }

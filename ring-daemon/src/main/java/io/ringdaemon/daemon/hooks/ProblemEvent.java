@@ -4,6 +4,7 @@ import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.ProblemCode;
+import io.ringdaemon.web.RingStatus.Event;
 import io.ringdaemon.web.Snapshot;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
@@ -193,7 +194,7 @@ record ProblemEvent(ObjectNode body, Map<String, String> environment) {
               : "Resolved: %d problems have ended: %s.".formatted(problems.size(), which);
       case FORGOTTEN ->
           problems.stream().allMatch(it -> it.hosts().isEmpty())
-              ? forgotten(problems)
+              ? forgotten(problems, now)
               : "Not known to be repaired, because %s left the cluster: %s.%s"
                   .formatted(Wording.names(awayHosts(problems, now)), which, was);
       case REMOVED ->
@@ -205,10 +206,31 @@ record ProblemEvent(ObjectNode body, Map<String, String> environment) {
     };
   }
 
-  private static String forgotten(List<ProblemReport> hosts) {
+  /** An operator who has forgotten a host knows that it is down, and has often replaced it. */
+  private static String forgotten(List<ProblemReport> hosts, Snapshot now) {
+    List<String> requests =
+        hosts.stream()
+            .flatMap(host ->
+                latestForget(host, now)
+                    .filter(Event::isForgetOfOperator)
+                    .map(it -> host.subject() + " " + it.text() + ".")
+                    .stream())
+            .toList();
+    if (requests.size() == hosts.size()) {
+      return "No longer reported: " + String.join(" ", requests);
+    }
     boolean isOne = hosts.size() == 1;
     return "Not repaired: %s %s still down, but forgotten, so the cluster has stopped waiting. Start or replace %s if you need %3$s."
         .formatted(subjects(hosts), isOne ? "is" : "are", isOne ? "it" : "them");
+  }
+
+  private static Optional<Event> latestForget(ProblemReport host, Snapshot now) {
+    return now.rings().stream()
+        .flatMap(ring -> ring.events().stream())
+        .filter(it -> it.kind().equals("forgotten"))
+        .filter(it ->
+            it.instance().equals(host.subject()) || host.finding().forget().contains(it.instance()))
+        .max(Comparator.comparing(Event::at));
   }
 
   private static List<String> awayHosts(List<ProblemReport> problems, Snapshot now) {

@@ -18,12 +18,8 @@ final class EventLines {
     String instance = event.instance();
     boolean isOwnLead =
         event.cause() == Event.Cause.NEW_LEADER && !self.isEmpty() && instance.equals(self);
-    boolean isForgottenByUser =
-        event.kind().equals("forgotten")
-            && event.mark() == Event.Mark.REQUESTED
-            && event.cause() != Event.Cause.AUTO_FORGET;
     // The event "claim" tells of the first, and the audit log of the second.
-    boolean isRepetition = isOwnLead || isForgottenByUser;
+    boolean isRepetition = isOwnLead || event.isForgetOfOperator();
     String text = event.cause() == Event.Cause.NEW_INSTANCE ? "joined the ring" : event.text();
     boolean needsSubject =
         !instance.isEmpty() && !text.isEmpty() && Character.isLowerCase(text.charAt(0));
