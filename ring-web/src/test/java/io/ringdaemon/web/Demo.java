@@ -56,6 +56,7 @@ public final class Demo {
                 "ring-3",
                 "is down: its node stopped answering",
                 0.31,
+                false,
                 false),
             event(190, "leader", "ring-3", "became the leader (epoch 7)"),
             event(100_000, "joined", "ring-3", "joined")));
