@@ -4,6 +4,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -66,6 +67,34 @@ class SilencesTest {
             .doesNotContain("Critical");
       }
     }
+  }
+
+  @Test
+  void aNightOfRebootsGivesNoAlertAndNoMessage() {
+    Workload work = Workload.start(cluster);
+    List<SimHost> waiting = new ArrayList<>(cluster.hosts);
+    while (!waiting.isEmpty()) {
+      SimHost host = Day.nextInTurn(cluster, waiting);
+      waiting.remove(host);
+      assertThat(host.awaitDrain()).isTrue();
+      Day.turnOff(host);
+      assertNoProblemLasts();
+      assertThat(cluster.leader().ask("GET", "/metrics", "").body())
+          .containsPattern("ring_daemon_host_absent.*host=\"" + host);
+      host.start();
+      work.startPrograms(host);
+      assertNoProblemLasts();
+      host.undoDrain();
+    }
+    assertNoProblemLasts();
+    assertThat(chat()).isEmpty();
+  }
+
+  /** An alert fires after 30 s. */
+  private void assertNoProblemLasts() {
+    cluster.runFor(ofSeconds(20));
+    assertThat(cluster.hosts.stream().filter(SimHost::runs).flatMap(it -> alerts(it).stream()))
+        .isEmpty();
   }
 
   @Test
