@@ -70,6 +70,19 @@ class SilencesTest {
   }
 
   @Test
+  void aCriticalProblemStandsAboveADeadHost() {
+    leader.change("PUT", "/api/v1/pools/cameras", "{'items': ['door']}");
+    dead.powerOff();
+    cluster.runFor(ofMinutes(2));
+
+    assertThat(chat()).contains("pool_unassigned cameras critical");
+    assertThat(status(leader)).isEqualTo("critical");
+    for (String page : List.of("/", "/health")) {
+      assertThat(leader.ask("GET", page, "").body()).as(page).contains("verdict alarm");
+    }
+  }
+
+  @Test
   void aNightOfRebootsGivesNoAlertAndNoMessage() {
     Workload work = Workload.start(cluster);
     List<SimHost> waiting = new ArrayList<>(cluster.hosts);

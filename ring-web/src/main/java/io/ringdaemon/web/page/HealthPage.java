@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /** All problems that this node knows of, with effect and remedy, and what it found healthy. */
@@ -157,7 +158,10 @@ public record HealthPage(
         : GossipBox.of(gossip, Instant.EPOCH).delay();
   }
 
-  /** The warnings and worse. Hosts that are down come first, as one problem; then the worst. */
+  /**
+   * The warnings and worse. The worst first. Hosts that are down are one problem, and the first of
+   * its level.
+   */
   static List<Problem> problems(PageData data, Optional<GossipStatus> gossip, ProblemList list) {
     Outage outage = Outage.of(data, list);
     List<Problem> problems = new ArrayList<>();
@@ -177,7 +181,13 @@ public record HealthPage(
           .forEach(takeover -> consequences.add(problem(feature.title(), takeover, data.now())));
     }
     Part members = new Part(MEMBERS, "", "/memberlist", List.of());
-    problems.add(0, new Problem(members, outage.finding(data.now()), consequences));
+    Level level =
+        consequences.stream()
+            .map(it -> it.finding.level())
+            .reduce(outage.level(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+    problems.addFirst(
+        new Problem(members, outage.finding(data.now()).atLevel(level), consequences));
+    problems.sort(Comparator.comparing((Problem problem) -> problem.finding.level()).reversed());
     return problems;
   }
 
