@@ -84,7 +84,9 @@ class SilencesTest {
 
   @Test
   void aNightOfRebootsGivesNoAlertAndNoMessage() {
-    Workload work = Workload.start(cluster);
+    Workload work = new Workload(cluster);
+    work.begin();
+    cluster.runFor(ofSeconds(70)); // each host has asked for the cron job
     List<SimHost> waiting = new ArrayList<>(cluster.hosts);
     while (!waiting.isEmpty()) {
       SimHost host = Day.nextInTurn(cluster, waiting);

@@ -42,7 +42,7 @@ final class Workload {
     return work;
   }
 
-  private void begin() {
+  void begin() {
     ledAt = cluster.time.nanoTime();
     watchLeaders();
     setList(cluster.hosts.get(0), 0);
