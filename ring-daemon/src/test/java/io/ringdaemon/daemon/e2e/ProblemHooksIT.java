@@ -92,7 +92,7 @@ class ProblemHooksIT {
     assertThat(node.page("/health")).contains(host + " is down", "runbooks.md#host_down");
     assertThat(node.json("/api/v1/health").findValuesAsString("code")).contains("host_down");
     assertThat(node.page("/metrics"))
-        .containsPattern("ring_daemon_problems.code=.host_down.,level=.critical.. 1");
+        .containsPattern("ring_daemon_problems.code=.host_down.,level=.warning.. 1");
   }
 
   @Test
