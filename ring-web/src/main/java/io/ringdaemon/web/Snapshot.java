@@ -50,7 +50,7 @@ public record Snapshot(
     return summaries.get();
   }
 
-  /** The same, but each problem of a feature is replaced, given the feature's title. */
+  /** A copy in which {@code change}, given a feature's title, replaces each of its problems. */
   public Snapshot withFeatureProblems(BiFunction<String, Finding, Finding> change) {
     Supplier<List<Feature.Summary>> changed =
         () ->

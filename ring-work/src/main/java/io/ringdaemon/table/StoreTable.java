@@ -42,7 +42,7 @@ final class StoreTable<V extends EntryMap<?, V>> implements SharedTable<V> {
   /** What this node had seen before restores; empty once the store has it again. */
   private Optional<V> lost = Optional.empty();
 
-  private int losses; // counts what was added to it
+  private int losses; // the restores so far; a write settles only those that it has seen
   private boolean isWritingBack;
   private long waitsUntil; // elapsed nanoseconds
 

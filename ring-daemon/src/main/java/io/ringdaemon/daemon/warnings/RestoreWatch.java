@@ -58,7 +58,7 @@ final class RestoreWatch {
   /** For the jobs and the locks: the last state that this process has seen. */
   private final Map<String, Mergeable<?>> seen = new HashMap<>();
 
-  /** The same before a restore, until their keeper has taken it to write it back. */
+  /** The jobs and locks from before a restore, kept until they are taken to be written back. */
   private final Map<String, Mergeable<?>> lost = new HashMap<>();
 
   private Loop.@Nullable Timer nextSave;

@@ -150,7 +150,7 @@ public final class Judge {
     return Wording.stop("Silenced by %s until %s%s".formatted(silence.by(), until, why));
   }
 
-  /** Its own silence, or that of the absent hosts which are its only cause. */
+  /** The problem's own silence, or that of the absent hosts which are its only cause. */
   private Optional<Silence> silenceOf(Finding finding, String subject, Level level) {
     return silenceOf(finding.code(), subject, level).or(() -> silenceOfCause(finding, level));
   }
